@@ -61,7 +61,7 @@ printf 'ledger_defaults node tests/ledger/ledger.mjs build/release/syncline defa
 printf 'ledger_members node tests/ledger/ledger.mjs build/release/syncline members build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_restores node tests/ledger/ledger.mjs build/release/syncline restores build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_sign_outs node tests/ledger/ledger.mjs build/release/syncline sign_outs build/dev/tests/ledger/ledger_writer\n' >>"$plan"
-printf 'ledger_editions node tests/ledger/ledger.mjs build/release/syncline editions build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_leaving node tests/ledger/ledger.mjs build/release/syncline leaving build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline lost_objects build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_stuck node tests/ledger/ledger.mjs build/release/syncline stuck build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_tenants env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline tenants build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"

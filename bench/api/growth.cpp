@@ -237,9 +237,7 @@ double undo_all(int size) {
 
 double all_or_nothing(int size) {
   const Node cards = list_of_cards(size);
-  const auto write = [&](int i) {
-    cards.object().transact_or_roll_back([&] { cards[0]["id"] = i; });
-  };
+  const auto write = [&](int i) { cards.object().transact([&] { cards[0]["id"] = i; }); };
   return repeated(kKeys, write) / kKeys;
 }
 
@@ -283,7 +281,7 @@ std::vector<Job> growth_jobs() {
   add("append elements, and observe each", kLinear, 2000, append_while_observed);
   add("add and remove observers of one node", kLinear, 2000, observe_one_often);
   add("edit each element, and undo it", kLinear, 2000, undo_all);
-  add("transact_or_roll_back on one element", kFlat, 2000, all_or_nothing);
+  add("transact on one element", kFlat, 2000, all_or_nothing);
   add("fill an XML fragment", kLinear, 2000, fill_xml);
   return jobs;
 }

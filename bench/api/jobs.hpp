@@ -40,7 +40,7 @@ void use(const T& value) {
 std::vector<Job> growth_jobs();
 /// Writes through the C API, against the same JSON in C++.
 std::vector<Job> c_api_jobs();
-/// Transactions under edition 1, against the same without an edition.
+/// Transactions with strict lists, against the same without.
 std::vector<Job> transaction_jobs();
 /// Reading one object while another loads from the hub at `url`.
 Job loading_job(const std::string& url);

@@ -1,4 +1,4 @@
-// The cost of edition 1 for transactions that succeed.
+// The cost of strict lists for transactions that succeed.
 #include <syncline/syncline.hpp>
 
 #include "jobs.hpp"
@@ -61,21 +61,11 @@ double transaction_ns(Load load, syncline::SyncerOptions options) {
   return ns * load.writes / kWritesInAll;
 }
 
-/// Both sides have strict lists, so they differ only in the rollback.
-Job rollback_job(const std::string& kind, Load load) {
-  return {
-      "a transaction that can roll back, against one that cannot: " + std::to_string(load.writes) +
-          " of " + kind + " among " + std::to_string(load.records) + " records",
-      1.2, [load] { return transaction_ns(load, {.edition = 1}); },
-      [load] { return transaction_ns(load, {.strict_lists = true}); }};
-}
-
-/// This adds the checks of strict lists.
-Job edition_job(const std::string& kind, Load load) {
-  return {"a transaction under edition 1, against no option: " + std::to_string(load.writes) +
+Job strict_lists_job(const std::string& kind, Load load) {
+  return {"a transaction with strict lists, against one without: " + std::to_string(load.writes) +
               " of " + kind,
-          2, [load] { return transaction_ns(load, {.edition = 1}); },
-          [load] { return transaction_ns(load, {}); }};
+          2, [load] { return transaction_ns(load, {}); },
+          [load] { return transaction_ns(load, {.strict_lists = false}); }};
 }
 
 }  // namespace
@@ -84,11 +74,8 @@ std::vector<Job> transaction_jobs() {
   std::vector<Job> jobs;
   for (const auto& [kind, write] :
        {std::pair("the mixed writes", &mixed), std::pair("the writes of strings", &log_lines)})
-    for (const int writes : {1, 1000}) {
-      for (const int records : {20, 20'000})
-        jobs.push_back(rollback_job(kind, {write, writes, records}));
-      jobs.push_back(edition_job(kind, {write, writes, 20'000}));
-    }
+    for (const int writes : {1, 1000})
+      jobs.push_back(strict_lists_job(kind, {write, writes, 20'000}));
   return jobs;
 }
 

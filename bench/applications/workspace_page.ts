@@ -20,7 +20,7 @@ let list: LiveList;
 export const steps = {
   async start(url: string, isOnline: boolean): Promise<void> {
     const network = isOnline ? {} : { WebSocket: NoNetwork as unknown as SyncerOptions["WebSocket"] };
-    syncer = new Syncer({ url, identity: "hyperty://bench/ann", storage: indexedDbStorage("bench"), edition: 1, ...network });
+    syncer = new Syncer({ url, identity: "hyperty://bench/ann", storage: indexedDbStorage("bench"), ...network });
     while (!syncer.syncStatus) await syncer.once("syncStatus");
   },
 

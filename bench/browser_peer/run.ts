@@ -39,7 +39,7 @@ async function timeJoin(ticket: string, client = syncer): Promise<[number, numbe
 async function measureJoin(origin: string, folder: string): Promise<void> {
   const relay = await Peer.start(given.syncline, join(folder, "relay"), ["--relay"]);
   const peers = [await Peer.start(given.syncline, join(folder, "owner"), ["--connect", relay.status().address]), await Peer.start(given.syncline, join(folder, "native"))];
-  const [owner, native] = peers.map(({ endpoint }) => new Syncer({ url: `ws://${endpoint}`, WebSocket, edition: 1 }));
+  const [owner, native] = peers.map(({ endpoint }) => new Syncer({ url: `ws://${endpoint}`, WebSocket }));
   const browser = new PeerBrowser(origin, join(folder, "joiner"));
   const page = await browser.tab();
   const sides = [(ticket: string) => page.evaluate(timeJoin, ticket), (ticket: string) => timeJoin(ticket, native)];
@@ -77,7 +77,7 @@ async function timeStart(browser: PeerPage.PeerBrowser, objects: number): Promis
   const [time, listed] = (await page.evaluate(`(async () => {
     const start = performance.now();
     const { url, WebSocket } = await (await import("/index.js")).openPeer();
-    const { objects } = await new syncline.Syncer({ url, WebSocket, edition: 1 }).execute("${COMMANDS}", "status");
+    const { objects } = await new syncline.Syncer({ url, WebSocket }).execute("${COMMANDS}", "status");
     return [performance.now() - start, objects.length];
   })()`)) as [number, number];
   assert.equal(listed, objects);

@@ -11,7 +11,7 @@ import { task, unique } from "./edits.js";
 import type { Board, Sizes } from "./edits.js";
 import { expect, host, inTurns, measure } from "./host.js";
 import type { Cost, Options } from "./host.js";
-import { rollbackJobs, rollingBack } from "./rollback.js";
+import { rollingBack } from "./rollback.js";
 import { local, reconnecting } from "./rows.js";
 import type { Row } from "./rows.js";
 import { storedJobs } from "./stored.js";
@@ -89,7 +89,7 @@ async function ownAndOthers(hub: string, count: number): Promise<Side[]> {
 async function openWithSchema(hub: string, sizes: Sizes): Promise<[SynclineClient, Author]> {
   const bob = await Author.create(hub, sizes, columns.schema.creation);
   const ann = await openSyncline(bob);
-  ann.object.on("refused", () => {});
+  ann.object.on("rejected", () => {});
   return [ann, bob];
 }
 
@@ -242,7 +242,6 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     resume: { title: `resume 250 rejected edits among ${shown(records)} records`, against: "opening", target: 20, sides: () => resuming(hub, records, 250) },
     tree: { title: `100 renames among ${shown(records)} tree nodes in React`, against: `${shown(records / 10)} nodes`, target: 2, sides: () => each([records, records / 10], (size) => renaming(hub, size)) },
     ...storedJobs(hub),
-    ...rollbackJobs(hub, records),
     "rollback-thrown": { title: `roll back one write among ${shown(records)} records`, against: "opening", sides: async () => [await rollingBack(hub, records), opening(await Author.create(hub, { tasks: records }))] },
   };
 }

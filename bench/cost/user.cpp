@@ -15,7 +15,7 @@ class User {
  public:
   User(const std::string& hub, const std::string& name, const std::string& data, bool observes)
       : syncer_({.identity = "hyperty://bench/" + name, .hub = hub, .data = data, .poll = true}),
-        rejections_(syncer_.on_refused([](const std::string&, const Error&) {})),
+        rejections_(syncer_.on_rejected([](const std::string&, const Error&) {})),
         name_(name),
         observes_(observes) {}
 

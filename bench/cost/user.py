@@ -11,7 +11,7 @@ class User:
     def __init__(self, hub: str, name: str, data: str, attached: str) -> None:
         identity = f"hyperty://bench/{name}"
         self.syncer = syncline.Syncer(hub=hub, identity=identity, data=data or None, poll=True)
-        self.syncer.on_refused(lambda *_: None)
+        self.syncer.on_rejected(lambda *_: None)
         self.name, self.attached, self.made = name, attached, 0
 
     def open(self, url: str) -> None:

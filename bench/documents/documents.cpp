@@ -167,10 +167,10 @@ void reject(const Setup& setup) {
   });
   forbid_colour(owner, setup.variant);
   Syncer editor = setup.editor(setup.hub);
-  const syncline::Handle quiet = editor.on_refused([](const auto&, const auto&) {});
+  const syncline::Handle quiet = editor.on_rejected([](const auto&, const auto&) {});
   const DataObject drawing = editor.subscribe(kUrl).get();
   std::cout << cpu_ms([&] { editor.flush().get(); }) << ' ' << opening;
-  expect("reports", editor.parked().size(), 100);
+  expect("reports", editor.rejected().size(), 100);
   expect("rows", drawing["shapes"].size(), 4100);
 }
 
@@ -199,18 +199,18 @@ void resume(const Setup& setup) {
   owner.unsubscribe(kUrl).get();
   if (!is_moved) forbid_colour(owner, "list");
   Syncer editor = setup.editor(setup.hub);
-  const syncline::Handle quiet = editor.on_refused([](const auto&, const auto&) {});
+  const syncline::Handle quiet = editor.on_rejected([](const auto&, const auto&) {});
   editor.subscribe(kUrl).get();
   editor.flush().get();
   owner.set_schema(kUrl, {}).get();
   if (setup.variant == "compacted") owner.compact(kUrl).get();
   editor.catch_up(kUrl).get();
-  expect("reports", editor.parked().size(), 250);
+  expect("reports", editor.rejected().size(), 250);
   const double resuming = cpu_ms([&] {
-    for (const syncline::Parked& edit : editor.parked()) editor.resume(edit).get();
+    for (const syncline::RejectedEdit& edit : editor.rejected()) editor.resume(edit).get();
     editor.flush().get();
   });
-  expect("reports left", editor.parked().size(), 0);
+  expect("reports left", editor.rejected().size(), 0);
   std::cout << resuming << ' ' << opening;
 }
 

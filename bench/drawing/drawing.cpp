@@ -29,8 +29,7 @@ int main(int count, char** values) try {
   const Value other = Value::parse(text.str());
   const int frames = std::stoi(arguments.at(3));
 
-  syncline::Syncer syncer(
-      {.identity = "hyperty://bench/cpp", .hub = arguments.at(0), .edition = 1});
+  syncline::Syncer syncer({.identity = "hyperty://bench/cpp", .hub = arguments.at(0)});
   const std::string url = "comm://bench/cpp";
   const syncline::DataObject board = syncer.create(url, {{"shapes", shapes}}).get();
   Value& x = shapes.items()[shapes.items().size() / 2]["x"];

@@ -17,7 +17,7 @@ def milliseconds(work: Callable[[], None]) -> float:
 
 def main(hub: str, text: str, rounds: int, frames: int) -> None:
     shapes, one, other = (json.loads(text) for _ in range(3))
-    with syncline.Syncer(hub=hub, identity="hyperty://bench/python", edition=1) as syncer:
+    with syncline.Syncer(hub=hub, identity="hyperty://bench/python") as syncer:
         url = "comm://bench/python"
         board = syncer.create(url, {"shapes": shapes})
 

@@ -48,7 +48,7 @@ type Shape = ReturnType<typeof shape>;
 
 async function inJavaScript(url: string, text: string): Promise<Round[]> {
   const [shapes, one, other] = Array.from({ length: 3 }, () => JSON.parse(text) as Shape[]);
-  const syncer = new Syncer({ url, identity: "hyperty://bench/js", edition: 1, WebSocket });
+  const syncer = new Syncer({ url, identity: "hyperty://bench/js", WebSocket });
   const board = await syncer.create<{ shapes: Shape[] }>("comm://bench/js", { shapes });
   const compare = (): void => {
     for (let frame = 0; frame < FRAMES; ++frame)

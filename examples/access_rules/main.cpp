@@ -28,15 +28,13 @@ void attempt(const char* description, const std::function<void()>& write) {
 
 int main() try {
   const std::string url = "comm://example.org/forum";
-  syncline::Syncer alice{
-      {.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0", .edition = 1}};
+  syncline::Syncer alice{{.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0"}};
   const syncline::Value initial =
       syncline::Value::parse(R"({"topic": "Lunch", "messages": {"first": {"text": "Pizza?"}}})");
   const syncline::DataObject forum =
       alice.create(url, initial, {.access = syncline::Value::parse(kRules)}).get();
 
-  syncline::Syncer bob{
-      {.identity = "hyperty://example.org/bob", .hub = alice.address(), .edition = 1}};
+  syncline::Syncer bob{{.identity = "hyperty://example.org/bob", .hub = alice.address()}};
   const syncline::DataObject copy = bob.subscribe(url).get();
 
   // Bob's syncer checks each write and throws at once if it can tell that the rules deny it.

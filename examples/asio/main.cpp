@@ -42,14 +42,10 @@ int main() {
   int status = 1;
 
   // The sensor hosts the object, and so stands in for a hub.
-  syncline::Syncer sensor{{.identity = "hyperty://example.org/sensor",
-                           .listen = "127.0.0.1:0",
-                           .poll = true,
-                           .edition = 1}};
-  syncline::Syncer display{{.identity = "hyperty://example.org/display",
-                            .hub = sensor.address(),
-                            .poll = true,
-                            .edition = 1}};
+  syncline::Syncer sensor{
+      {.identity = "hyperty://example.org/sensor", .listen = "127.0.0.1:0", .poll = true}};
+  syncline::Syncer display{
+      {.identity = "hyperty://example.org/display", .hub = sensor.address(), .poll = true}};
   const syncline::Handle sensor_attached = attach(sensor, context);
   const syncline::Handle display_attached = attach(display, context);
 

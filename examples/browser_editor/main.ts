@@ -42,7 +42,6 @@ async function main(): Promise<void> {
   const syncer = new Syncer({
     url: hub,
     identity: `hyperty://example.org/${encodeURIComponent(name)}`,
-    edition: 1,
   });
   syncer.on("state", ({ state }) => (status.textContent = `${name}: ${state} (${hub})`));
 

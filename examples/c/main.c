@@ -28,8 +28,7 @@ static void on_change(void* notes, int code, const char* changes, void* handle) 
 
 int main(int count, char** arguments) {
   char options[512];
-  snprintf(options, sizeof options,
-           "{\"identity\": \"hyperty://example.org/c\", \"hub\": \"%s\", \"edition\": 1}",
+  snprintf(options, sizeof options, "{\"identity\": \"hyperty://example.org/c\", \"hub\": \"%s\"}",
            count > 1 ? arguments[1] : "ws://127.0.0.1:4455");
   char* out;
   syncline_syncer* syncer;

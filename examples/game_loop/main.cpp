@@ -21,16 +21,13 @@ int main() try {
   const std::string url = "comm://example.org/race";
 
   // The host stands in for a hub. Positions need no disk, so the object is not durable.
-  syncline::Syncer host{
-      {.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0", .edition = 1}};
+  syncline::Syncer host{{.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0"}};
   host.create(url, {{"alice", 0}, {"bob", 0}}, {.access = "open", .durable = false}).get();
 
-  syncline::Syncer alice{{.identity = "hyperty://example.org/alice",
-                          .hub = host.address(),
-                          .poll = true,
-                          .edition = 1}};
+  syncline::Syncer alice{
+      {.identity = "hyperty://example.org/alice", .hub = host.address(), .poll = true}};
   syncline::Syncer bob{
-      {.identity = "hyperty://example.org/bob", .hub = host.address(), .poll = true, .edition = 1}};
+      {.identity = "hyperty://example.org/bob", .hub = host.address(), .poll = true}};
   const syncline::DataObject alices_race = alice.subscribe(url).get();
   const syncline::DataObject bobs_race = bob.subscribe(url).get();
 

@@ -6,14 +6,12 @@ int main() try {
   const std::string url = "comm://example.org/board";
 
   // Alice creates the object and lets every participant write to it.
-  syncline::Syncer alice{
-      {.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0", .edition = 1}};
+  syncline::Syncer alice{{.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0"}};
   const syncline::DataObject board =
       alice.create(url, {{"title", "Plan"}}, {.access = "open"}).get();
 
   // Bob connects over a WebSocket and gets a live copy. He could be in another process.
-  syncline::Syncer bob{
-      {.identity = "hyperty://example.org/bob", .hub = alice.address(), .edition = 1}};
+  syncline::Syncer bob{{.identity = "hyperty://example.org/bob", .hub = alice.address()}};
   const syncline::DataObject copy = bob.subscribe(url).get();
   std::cout << "Bob subscribed to " << copy.get() << '\n';
 

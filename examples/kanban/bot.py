@@ -28,7 +28,7 @@ def join(syncer: syncline.Syncer, url: str) -> syncline.DataObject:
 
 
 signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C needs no traceback
-with syncline.Syncer(hub=sys.argv[1], identity="hyperty://example.org/bot", edition=1, app_version=1) as syncer:
+with syncline.Syncer(hub=sys.argv[1], identity="hyperty://example.org/bot", app_version=1) as syncer:
     boards = syncer.watch_list("comm://example.org/boards/*")
     changes: queue.Queue[object] = queue.Queue()
     boards.observe(changes.put)

@@ -13,8 +13,7 @@ int main(int argc, char** argv) try {
   // The data file stores the local copy and the edits that the hub has not acknowledged.
   syncline::Syncer syncer{{.identity = "hyperty://example.org/alice",
                            .hub = argc == 4 ? argv[3] : "ws://127.0.0.1:4455",
-                           .data = argv[1],
-                           .edition = 1}};
+                           .data = argv[1]}};
 
   const bool stored = std::ranges::count(syncer.objects().get(), url) > 0;
   const syncline::DataObject notes =

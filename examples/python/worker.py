@@ -7,7 +7,7 @@ import syncline
 
 
 async def main(hub: str) -> None:
-    async with syncline.AsyncSyncer(hub=hub, identity="hyperty://example.org/bob", edition=1) as syncer:
+    async with syncline.AsyncSyncer(hub=hub, identity="hyperty://example.org/bob") as syncer:
         board = await syncer.open("board", initial={"title": "Plan", "steps": []}, access="open")
         changes = board.changes()
         while not (steps := [step for step in board["steps"] if not step.get("done")]):

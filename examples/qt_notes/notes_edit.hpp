@@ -14,7 +14,7 @@
 class NotesEdit : public QPlainTextEdit {
  public:
   NotesEdit(const std::string& identity, const std::string& hub, const std::string& url)
-      : syncer_({.identity = identity, .hub = hub, .poll = true, .edition = 1}),
+      : syncer_({.identity = identity, .hub = hub, .poll = true}),
         notifier_(syncer_.descriptor(), QSocketNotifier::Read) {
     setReadOnly(true);
     setUndoRedoEnabled(false);

@@ -21,8 +21,7 @@ void expect(const char* description, Condition holds) {
 int main(int count, char** arguments) {
   const QApplication application(count, arguments);
   const std::string url = "comm://example.org/qt-notes";
-  syncline::Syncer host{
-      {.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0", .edition = 1}};
+  syncline::Syncer host{{.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0"}};
   host.create(url, {}, {.access = "open"}).get();
   NotesEdit alice("hyperty://example.org/alice", host.address(), url);
   NotesEdit bob("hyperty://example.org/bob", host.address(), url);

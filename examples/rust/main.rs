@@ -13,7 +13,7 @@ fn print_text(notes: &Object) {
 fn main() -> Result<()> {
     let hub = env::args().nth(1).unwrap_or("ws://127.0.0.1:4455".into());
     let syncer = Syncer::new(&format!(
-        r#"{{"identity": "hyperty://example.org/rust", "hub": "{hub}", "edition": 1}}"#
+        r#"{{"identity": "hyperty://example.org/rust", "hub": "{hub}"}}"#
     ))?;
     let initial = r#"{"text": {"$type": "text", "delta": []}}"#;
     let notes =

@@ -20,13 +20,11 @@ int main() try {
   const std::string url = "comm://example.org/plan";
   const Plan initial{"Fence", {{"buy timber"}, {"dig holes"}}, std::nullopt};
 
-  syncline::Syncer alice{
-      {.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0", .edition = 1}};
+  syncline::Syncer alice{{.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0"}};
   const auto alices_plan = syncline::view<Plan>(
       alice.create(url, syncline::to_value(initial), {.access = "open"}).get());
 
-  syncline::Syncer bob{
-      {.identity = "hyperty://example.org/bob", .hub = alice.address(), .edition = 1}};
+  syncline::Syncer bob{{.identity = "hyperty://example.org/bob", .hub = alice.address()}};
   const auto bobs_plan = syncline::view<Plan>(bob.subscribe(url).get());
 
   // A draft writes only what was changed in it: here, the budget.

@@ -32,11 +32,10 @@ const REQUESTS = {
 const assignBy = (program, url, value) => program.call("assign", { url, path: ["list"], value });
 
 /** Runs `body` with a hub setting whose Ann and Bob use `writer`, or else JavaScript. */
-async function withUsers(writer, edition, body) {
+async function withUsers(writer, body) {
   const language = writer in REQUESTS ? "javascript" : writer;
   // The C driver cannot create objects.
   const programs = [new Program("Ann", language), new Program("Bob", language === "c" ? "cpp" : language)];
-  for (const program of programs) program.columnOptions = { edition };
   const setting = new SETTINGS.hub(...programs, hub);
   let count = 0;
   async function share(list) {
@@ -54,48 +53,44 @@ async function withUsers(writer, edition, body) {
 }
 
 for (const writer of [...Object.keys(LANGUAGES), ...Object.keys(REQUESTS)]) {
-  for (const edition of writer in REQUESTS ? [undefined] : [undefined, 1]) {
-    const title = `${writer}${edition ? ", edition 1" : ""}`;
+  test(`${writer}: the rows and points of the table stay`, () => withUsers(writer, async (setting, share) => {
+    for (const { name, before, after: value, stays } of table.grids) {
+      const url = await share(before);
+      const object = await observer.subscribe(url);
+      const ids = () => elementIds(object.data.get("list")).map(({ client, clock }) => `${client}:${clock}`);
+      const old = ids();
+      await (REQUESTS[writer]?.(url, value) ?? assignBy(setting.ann, url, value));
+      await setting.flush(setting.ann, url);
+      // The reply follows the change.
+      await observer.read(url, "/log");
+      const found = ids().map((id) => (old.includes(id) ? old.indexOf(id) : null));
+      assert.deepEqual({ name, value: object.toJSON().list, stays: found }, { name, value, stays });
+    }
+  }));
 
-    test(`${title}: the rows and points of the table stay`, () => withUsers(writer, edition, async (setting, share) => {
-      for (const { name, before, after: value, stays } of table.grids) {
-        const url = await share(before);
-        const object = await observer.subscribe(url);
-        const ids = () => elementIds(object.data.get("list")).map(({ client, clock }) => `${client}:${clock}`);
-        const old = ids();
-        await (REQUESTS[writer]?.(url, value) ?? assignBy(setting.ann, url, value));
-        await setting.flush(setting.ann, url);
-        // The reply follows the change.
-        await observer.read(url, "/log");
-        const found = ids().map((id) => (old.includes(id) ? old.indexOf(id) : null));
-        assert.deepEqual({ name, value: object.toJSON().list, stays: found }, { name, value, stays });
+  test(`${writer}: two users' assignments merge`, () => withUsers(writer, async (setting, share) => {
+    const { ann, bob } = setting;
+    const urls = [];
+    for (const { before } of merges) urls.push(await share(before));
+    await setting.disconnect();
+    for (const [n, url] of urls.entries()) {
+      for (const value of merges[n].first) await (REQUESTS[writer]?.(url, value) ?? assignBy(bob, url, value));
+      await setting.flush(bob, url);
+      for (const value of merges[n].second) await assignBy(ann, url, value);
+    }
+    await setting.reconnect();
+    const failures = [];
+    for (const [n, url] of urls.entries()) {
+      await setting.sync(url);
+      const [result, other] = await Promise.all([ann, bob].map((program) => program.call("read", { url, path: ["list"] })));
+      const { check, mayReport, ...work } = merges[n];
+      try {
+        assert.deepEqual([other, mayReport ? [] : await setting.reports(ann, url)], [result, []]);
+        check(result);
+      } catch (error) {
+        failures.push(`${error.message}\n${JSON.stringify({ ...work, result })}`);
       }
-    }));
-
-    test(`${title}: two users' assignments merge`, () => withUsers(writer, edition, async (setting, share) => {
-      const { ann, bob } = setting;
-      const urls = [];
-      for (const { before } of merges) urls.push(await share(before));
-      await setting.disconnect();
-      for (const [n, url] of urls.entries()) {
-        for (const value of merges[n].first) await (REQUESTS[writer]?.(url, value) ?? assignBy(bob, url, value));
-        await setting.flush(bob, url);
-        for (const value of merges[n].second) await assignBy(ann, url, value);
-      }
-      await setting.reconnect();
-      const failures = [];
-      for (const [n, url] of urls.entries()) {
-        await setting.sync(url);
-        const [result, other] = await Promise.all([ann, bob].map((program) => program.call("read", { url, path: ["list"] })));
-        const { check, mayReport, ...work } = merges[n];
-        try {
-          assert.deepEqual([other, mayReport ? [] : await setting.reports(ann, url)], [result, []]);
-          check(result);
-        } catch (error) {
-          failures.push(`${error.message}\n${JSON.stringify({ ...work, result })}`);
-        }
-      }
-      assert.ok(failures.length === 0, `${failures.length} of ${merges.length} failed:\n${failures.slice(0, 3).join("\n")}`);
-    }));
-  }
+    }
+    assert.ok(failures.length === 0, `${failures.length} of ${merges.length} failed:\n${failures.slice(0, 3).join("\n")}`);
+  }));
 }

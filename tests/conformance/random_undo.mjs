@@ -36,7 +36,7 @@ function javascriptWriter(address) {
   };
   const objects = new Map();
   const ask = async (call, url, operations) => {
-    if (!objects.has(url)) objects.set(url, await writer.subscribe(url)).get(url).on("refused", () => {});
+    if (!objects.has(url)) objects.set(url, await writer.subscribe(url)).get(url).on("rejected", () => {});
     const [object, history] = [objects.get(url), new UndoHistory(objects.get(url))];
     if (call === "sync") {
       while (writer.state !== "connected") await writer.once("state");

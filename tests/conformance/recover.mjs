@@ -39,7 +39,7 @@ export function startPython(hub) {
 
 /** A writer makes the script's edits offline, awaits `meanwhile()`, reconnects, and returns its content and reports. */
 export const pythonWriter = (python) => async ({ url, file, script, meanwhile }) => {
-  const call = (name, argument) => python.call(name, file, url, argument, { strict_defaults: script.strict_defaults ?? false });
+  const call = (name, argument) => python.call(name, file, url, argument, { strict_lists: false });
   await call("sync");
   await call("edit", script.queued);
   await meanwhile();
@@ -48,7 +48,7 @@ export const pythonWriter = (python) => async ({ url, file, script, meanwhile })
 
 /** `mode` is "in memory", "with a storage" or "after a restart". */
 export const javaScriptWriter = (hub, mode) => async ({ url, file, script, meanwhile }) => {
-  const start = () => offlineSyncer(hub, "writer", mode === "in memory" ? undefined : fileStorage(file), { strictDefaults: script.strict_defaults });
+  const start = () => offlineSyncer(hub, "writer", mode === "in memory" ? undefined : fileStorage(file), { strictLists: false });
   let writer = start();
   try {
     await writer.goOnline();
@@ -67,7 +67,7 @@ export const javaScriptWriter = (hub, mode) => async ({ url, file, script, meanw
     }
     await meanwhile();
     const reports = [];
-    object.on("refused", ({ error, edit }) => reports.push({ reason: error.reason, paths: edit?.writes.map(({ path }) => path) ?? [] }));
+    object.on("rejected", ({ error, edit }) => reports.push({ reason: error.reason, paths: edit?.writes.map(({ path }) => path) ?? [] }));
     await writer.goOnline();
     return { content: object.toJSON(), reports };
   } finally {

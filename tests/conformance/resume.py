@@ -42,18 +42,18 @@ def operate(board, operation, pointer, value=None):
 
 def resume_all(writer):
     errors = []
-    for one in writer.parked():
+    for one in writer.rejected():
         try:
             writer.resume(one)
         except syncline.Error as error:
             errors.append(error.reason)
     writer.flush()
-    left = [change.path[0] for one in writer.parked() for change in one.changes]
-    return {"errors": errors, "kept": len(writer.parked()), "left": left}
+    left = [change.path[0] for one in writer.rejected() for change in one.changes]
+    return {"errors": errors, "kept": len(writer.rejected()), "left": left}
 
 
 def perform(writer, name, url, argument, notices):
-    writer.on_refused(lambda _, error: notices.append(error.reason))
+    writer.on_rejected(lambda _, error: notices.append(error.reason))
     if name == "resume" and argument:
         return resume_all(writer)
     board = writer.subscribe(url)
@@ -80,13 +80,13 @@ def perform(writer, name, url, argument, notices):
     if name in ("sync", "learn of the kick"):
         return [
             [one.why.reason, change.record and [change.record.key, *change.record.path], change.type]
-            for one in writer.parked()
+            for one in writer.rejected()
             for change in one.changes
         ]
     if name == "outcome":
         reports = [
             {"reason": one.why.reason, "paths": [change.path for change in one.changes]}
-            for one in writer.parked()
+            for one in writer.rejected()
         ]
         # A report without a net change is not kept.
         reasons = set(notices) - {report["reason"] for report in reports}

@@ -16,11 +16,9 @@
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
 //   demote    the writer is a viewer until it resumes
-//   edition   what differs under edition 1; `left` has the top-level members of the writes that stay rejected
+//   left      the top-level members of the writes that stay rejected
 //   notices   how often the writer is told of a rejection
 //   closed    the writer has no open copy when it resumes
-//   strict    what differs with the option strictResume; false if several reports would fail
-//   onlyStrict, onlyEdition  it runs only with that option, or only under edition 1
 //
 // `{ whole }` among `ours` is one transaction.
 import { Chance } from "../property/support.mjs";
@@ -38,7 +36,7 @@ const twins = Object.fromEntries(Object.entries(TWINS).map(([name, [twin, other]
 const tally = Array.from({ length: 30 }, (_, index) => Number(index % 3 === 0));
 export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts, ...twins, tally };
 
-const UNCLEAR = { error: "ambiguous_key", then: [], whole: true };
+const UNCLEAR = { error: "ambiguous_key", whole: true };
 const TICK = ["set", "/todo/0/done", true];
 const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
 const MOVE = ["move", "/todo/0", "done"];
@@ -52,7 +50,6 @@ const workIn = (at) => [
   ["set", `${at}/done`, true],
   ["set", `${at}/summary`, text("new")],
   ["remove", `${at}/size`],
-  ["remove", `${at}/tags/0`],
   ["push", `${at}/tags`, "urgent"],
   ["type", `${at}/notes`, [{ insert: "typo" }]],
   ["type", `${at}/notes`, [{ delete: 4 }]],
@@ -65,7 +62,8 @@ const workIn = (at) => [
 
 export const CASES = {
   "a write follows its record in its list": { ours: [TICK], theirs: [["move", "/todo/0", "todo"]], records: [["a", "done"]], types: ["update"], then: [["set", "/todo/2/done", true]] },
-  "all kinds of work follow a record to another list": { ours: workIn("/todo/0"), theirs: [MOVE, ["set", "/done/0/by", "owner"]], then: workIn("/done/0"), strict: UNCLEAR },
+  "all kinds of work follow a record to another list": { ours: workIn("/todo/0"), theirs: [MOVE, ["set", "/done/0/by", "owner"]], then: workIn("/done/0") },
+  "a removal of a string does not follow its record to another list": { ours: [["remove", "/todo/0/tags/0"]], theirs: [MOVE], ...UNCLEAR },
   "a format follows its record": { ours: [["type", "/todo/0/notes", BOLD]], theirs: [MOVE], records: [["a", "notes"]], then: [["type", "/done/0/notes", BOLD]] },
   "a record is removed from a moved one": { ours: [["set", "/todo/0/steps/0/done", true], ["remove", "/todo/0/steps/0"]], theirs: [MOVE], then: [["remove", "/done/0/steps/0"]] },
   "an edit may change the key": { ours: [["set", "/todo/0/id", "z"], ["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["set", "/done/0/id", "z"], ["push", "/done/0/tags", "t"]] },
@@ -90,8 +88,8 @@ export const CASES = {
   },
   "a removal follows its record": { ours: [TICK, ["remove", "/todo/0"]], theirs: [MOVE, ["set", "/done/0/by", "owner"]], records: [["a"]], then: [["remove", "/done/0"]] },
   "a removal follows an unchanged value": {
-    ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]], then: [["remove", "/words/1"], ["remove", "/done/0"]],
-    strict: UNCLEAR,
+    ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]],
+    ...UNCLEAR,
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
   "a move is overtaken by a removal in its record": { ours: [MOVE], theirs: [["remove", "/todo/0/tags/0"]], error: "moved_meanwhile" },
@@ -110,10 +108,9 @@ export const CASES = {
   "removed records come back in their order": {
     ours: TICK_ALL, theirs: [["remove", "/todo"]], then: [["set", "/todo", INITIAL.todo], ...TICK_ALL],
   },
-  "work before an overtaken move follows its record": { ours: [...workIn("/todo/0"), MOVE], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2"), strict: false },
-  "work after an overtaken move follows its record": { ours: [MOVE, ...workIn("/done/0")], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2"), strict: false },
+  "work before an overtaken move follows its record": { ours: [...workIn("/todo/0"), MOVE], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
+  "work after an overtaken move follows its record": { ours: [MOVE, ...workIn("/done/0")], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
   "work around an overtaken move keeps its order": {
-    strict: false,
     ours: [...workIn("/todo/0"), MOVE, ["set", "/done/0/done", "later"], ["type", "/done/0/notes", TYPING]], theirs: [TO_END], error: "moved_meanwhile",
     then: [...workIn("/todo/2"), ["set", "/todo/2/done", "later"], ["type", "/todo/2/notes", TYPING]],
   },
@@ -128,22 +125,22 @@ export const CASES = {
   },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
-  "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]], strict: UNCLEAR },
+  "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", ...UNCLEAR },
   "a denied removal follows the move of a unique value": {
-    ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", then: [["remove", "/words/1"]], strict: UNCLEAR,
+    ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", ...UNCLEAR,
   },
   "a denied position overwrites a shifted number after a compaction": {
-    ours: [["set", "/numbers/0", 7]], theirs: [], later: [["remove", "/numbers/0"], ["push", "/numbers", 9]], compact: true, deny: "/numbers", then: [["set", "/numbers/0", 7]], strict: UNCLEAR,
+    ours: [["set", "/numbers/0", 7]], theirs: [], later: [["remove", "/numbers/0"], ["push", "/numbers", 9]], compact: true, deny: "/numbers", ...UNCLEAR,
   },
-  "a denied position outlasts a compaction": { ours: [["set", "/at", [1, 2]]], theirs: [], compact: true, deny: "/at", then: [["set", "/at", [1, 2]]], strict: {} },
-  "a denied number overwrites its author's earlier one": { ours: [["set", "/at/1", 7], ["set", "/at/1", 8]], theirs: [], deny: "/at", then: [["set", "/at/1", 8]], strict: {} },
+  "a denied position outlasts a compaction": { ours: [["set", "/at", [1, 2]]], theirs: [], compact: true, deny: "/at", then: [["set", "/at", [1, 2]]] },
+  "a denied number overwrites its author's earlier one": { ours: [["set", "/at/1", 7], ["set", "/at/1", 8]], theirs: [], deny: "/at", then: [["set", "/at/1", 8]] },
   "a denied write goes to its author's own record": {
-    ours: [["push", "/rows", { n: 3 }], ["set", "/rows/2/y", 1]], theirs: [], compact: true, deny: "/rows", then: [["push", "/rows", { n: 3, y: 1 }]], strict: {},
+    ours: [["push", "/rows", { n: 3 }], ["set", "/rows/2/y", 1]], theirs: [], compact: true, deny: "/rows", then: [["push", "/rows", { n: 3, y: 1 }]],
   },
   "a denied write meets a new equal record after a compaction": {
-    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/1"], ["push", "/rows", { n: 2 }]], compact: true, deny: "/rows", then: [["set", "/rows/1/y", 1]], strict: UNCLEAR,
+    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/1"], ["push", "/rows", { n: 2 }]], compact: true, deny: "/rows", ...UNCLEAR,
   },
-  "a denied removal follows a key after a compaction": { ours: [REMOVE], theirs: [], later: [TO_END], compact: true, deny: "/todo", then: [["remove", "/todo/2"]], strict: {} },
+  "a denied removal follows a key after a compaction": { ours: [REMOVE], theirs: [], later: [TO_END], compact: true, deny: "/todo", then: [["remove", "/todo/2"]] },
   "a denied removal leaves a new record that equals the one before its change": {
     ours: [["remove", "/rows/0"]], theirs: [], later: [["set", "/rows/0/n", 3], ["push", "/rows", { n: 1 }]], deny: "/rows",
   },
@@ -151,27 +148,27 @@ export const CASES = {
     ours: [REMOVE, REMOVE], whole: true, theirs: [], later: [REMOVE], compact: true, deny: "/todo", then: [REMOVE],
   },
   "a write meets an equal record after a compaction": {
-    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", then: [["set", "/points/0/y", 1]], strict: UNCLEAR,
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", ...UNCLEAR,
   },
   "a write in one of equal records outlasts an append and a compaction": {
-    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["push", "/points", { x: 9 }]], compact: true, deny: "/points", then: [["set", "/points/2/y", 1]], strict: UNCLEAR,
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["push", "/points", { x: 9 }]], compact: true, deny: "/points", ...UNCLEAR,
   },
   "a write does not go to an equal record that has taken its index": {
     ours: [["set", "/points/0/y", 1]], theirs: [], later: [["remove", "/points/0"], ["remove", "/points/0"], ["push", "/points", { x: 8 }], ["push", "/points", { x: 9 }]],
-    compact: true, deny: "/points", then: [["set", "/points/0/y", 1]], strict: UNCLEAR,
+    compact: true, deny: "/points", ...UNCLEAR,
   },
   "writes in equal records build on each other after a compaction": {
-    strict: UNCLEAR,
-    ours: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]), theirs: [], compact: true, deny: "/points", then: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]),
+    ...UNCLEAR,
+    ours: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]), theirs: [], compact: true, deny: "/points",
   },
   "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], needsIds: true, error: "not_found" },
   "a write finds one of equal records in an unshifted list": {
-    strict: UNCLEAR,
-    ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points", then: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]],
+    ...UNCLEAR,
+    ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points",
   },
   "a write follows a unique record after a compaction": {
-    strict: UNCLEAR,
-    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/0"]], compact: true, deny: "/rows", then: [["set", "/rows/0/y", 1]],
+    ...UNCLEAR,
+    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/0"]], compact: true, deny: "/rows",
   },
   "a denied insertion does not take the place of a removal with its index": {
     ours: [["remove", "/strings/0"], ["remove", "/strings/1"], ["push", "/strings", "jam"]], whole: true, theirs: [], deny: "/strings", then: [["set", "/strings", ["milk", "milk", "jam"]]],
@@ -238,50 +235,50 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "a removal of a changed one leaves the equal one": { ours: [remove(2)], later: [overwrite] },
     "a removal finds its own after the equal one has gone": { ours: [remove(2)], later: [remove(0)], then: [remove(1)] },
     "one edit removes what is left of two": { ours: [remove(1), remove(1)], whole: true, later: [remove(2)], then: [remove(1)] },
-    "a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, then: [remove(0)], strict: UNCLEAR },
-    "a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, then: [remove(2)], strict: UNCLEAR },
+    "a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, ...UNCLEAR },
+    "a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, ...UNCLEAR },
     "a compaction has hidden that the equal one has taken its index": {
-      ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, then: [remove(0)], strict: UNCLEAR,
+      ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, ...UNCLEAR,
     },
-    "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)], strict: UNCLEAR },
-    "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)], strict: UNCLEAR },
+    "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, ...UNCLEAR },
+    "a removal outlasts a compaction": { ours: [remove(2)], compact: true, ...UNCLEAR },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
-    "a removal follows a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], then: [remove(3)], strict: UNCLEAR },
-    "a removal outlasts an append and a compaction": { ours: [remove(2)], later: [push], compact: true, then: [remove(2)], strict: UNCLEAR },
+    "a removal follows a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], ...UNCLEAR },
+    "a removal outlasts an append and a compaction": { ours: [remove(2)], later: [push], compact: true, ...UNCLEAR },
     "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
     "a removal takes its author's own insertion": { ours: [["push", list, twin], remove(4)] },
   };
   if (name !== "points") {
     scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
-    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace], strict: UNCLEAR };
+    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, ...UNCLEAR };
     const slid = { ours: [replace], later: [remove(2), push] };
     scripts["a replacement does not take the neighbour that has its index"] = { ...slid, except: "Python", error: "not_found" };
-    scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", then: [["set", list, [twin, other, fresh, other, other]]], strict: UNCLEAR };
+    scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", ...UNCLEAR };
     const removed = { ours: [replace], later: [remove(2)] };
     scripts["a replacement of a removed one fails"] = { ...removed, except: "Python", error: "not_found" };
-    scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]], strict: UNCLEAR };
+    scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", ...UNCLEAR };
   }
   for (const [title, script] of Object.entries(scripts)) CASES[`equal ${name}: ${title}`] = { theirs: [], deny: list, ...script };
 }
 
-// By default, a new element that equals a unique one counts as its moved copy.
+// A new element that equals a unique one may be its moved copy, or not.
 for (const name of ["words", "rows"]) {
   const [list, [first, second]] = [`/${name}`, INITIAL[name]];
   const remove = (index) => ["remove", `${list}/${index}`];
   const again = [remove(0), ["push", list, first]];
   const scripts = {
-    "a removal meets a new equal one": { later: again, then: [remove(1)], strict: UNCLEAR },
-    "a removal meets a new equal one after a compaction": { later: again, compact: true, then: [remove(1)], strict: UNCLEAR },
-    "a removal meets a new equal one at its index": { ours: [remove(1)], later: [remove(1), ["push", list, second]], then: [remove(1)], strict: UNCLEAR },
-    "an offline removal meets a new equal one": { deny: undefined, theirs: again, then: [remove(1)], strict: UNCLEAR },
+    "a removal meets a new equal one": { later: again, ...UNCLEAR },
+    "a removal meets a new equal one after a compaction": { later: again, compact: true, ...UNCLEAR },
+    "a removal meets a new equal one at its index": { ours: [remove(1)], later: [remove(1), ["push", list, second]], ...UNCLEAR },
+    "an offline removal meets a new equal one": { deny: undefined, theirs: again, ...UNCLEAR },
     "a removal leaves a new equal one beside its own": { later: [["push", list, first]], then: [remove(0)] },
     "a removal follows a shift": { ours: [remove(1)], later: [remove(0)], then: [remove(0)] },
     "a removal that both have made succeeds": { later: [remove(0)] },
-    "a removal meets a list that only looks unchanged": { ours: [remove(1)], later: [remove(1), ["push", list, second]], compact: true, then: [remove(1)], strict: UNCLEAR },
+    "a removal meets a list that only looks unchanged": { ours: [remove(1)], later: [remove(1), ["push", list, second]], compact: true, ...UNCLEAR },
     "a removal takes its author's own insertion after a compaction": { ours: [["push", list, "own"], remove(2)], compact: true },
     "a redone removal is made once": { redo: true, then: [remove(0)] },
   };
-  for (const [title, script] of Object.entries(scripts)) CASES[`unique ${name}: ${title}`] = { ours: [remove(0)], theirs: [], deny: list, strict: {}, ...script };
+  for (const [title, script] of Object.entries(scripts)) CASES[`unique ${name}: ${title}`] = { ours: [remove(0)], theirs: [], deny: list, ...script };
 }
 
 // In a list of zeros and ones, the writer's removals take their own elements and no others, whatever the owner has done.
@@ -384,38 +381,34 @@ for (const [name, fresh] of Object.entries(REPLACED)) {
   };
   if (name === "todo") scripts["fails if its record was changed before the report"] = { theirs: [["set", "/todo/1/done", true]], ...fails };
   for (const [title, script] of Object.entries(scripts)) {
-    CASES[`a replacement in ${name} ${title}`] = { ours: [at(1, fresh)], theirs: [], demote: true, needsIds: true, onlyStrict: true, ...script };
+    CASES[`a replacement in ${name} ${title}`] = { ours: [at(1, fresh)], theirs: [], demote: true, needsIds: true, ...script };
   }
 }
-CASES["a replacement by a record goes to the old index without the option"] = {
-  ours: [["replace", "/todo/1", { id: "new" }]], theirs: [], deny: "/todo", only: "Python", needsIds: true, strict: false,
-  later: [["insert", "/todo/0", 0]], then: [["remove", "/todo/2"], ["insert", "/todo/1", { id: "new" }]],
-};
 
-// Under edition 1, an edit that fails holds back only those that write the same place.
+// An edit that fails holds back only those that write the same place.
 const NOTES = [..."crack"].map((letter, at) => ["type", "/plain", [...(at > 0 ? [{ retain: at }] : []), { insert: letter }]]);
 const DAY = [...NOTES, lock(1), ["push", "/words", "z"], ["remove", "/todo/2"], ["insert", "/todo/0", { id: "first" }], ["set", "/todo/2/done", true]];
 const IN_NODE = ["set", "/tree/n/position", "b"];
-const [NO_NODE, NODE_FAILS] = [[["remove", "/tree/n"]], { error: "not_found", then: [] }];
+const [NO_NODE, NODE_FAILS] = [[["remove", "/tree/n"]], { error: "not_found" }];
 const rename = (index, id) => ["replace", `/todo/${index}`, { id }];
 const DAYS = {
-  "one removed record": { ours: [...DAY.slice(0, 3), IN_NODE, ...DAY.slice(3)], theirs: NO_NODE, ...NODE_FAILS, edition: { then: DAY, left: ["tree"] } },
-  "a transaction stays whole": { ours: [lock(1), { whole: [IN_NODE, ["push", "/words", "z"]] }], theirs: NO_NODE, ...NODE_FAILS, edition: { then: [lock(1)], left: ["tree", "words"] } },
+  "one removed record": { ours: [...DAY.slice(0, 3), IN_NODE, ...DAY.slice(3)], theirs: NO_NODE, ...NODE_FAILS, then: DAY, left: ["tree"] },
+  "a transaction stays whole": { ours: [lock(1), { whole: [IN_NODE, ["push", "/words", "z"]] }], theirs: NO_NODE, ...NODE_FAILS, then: [lock(1)], left: ["tree", "words"] },
   "an overwritten transaction stays whole": {
-    ours: [{ whole: [lock(1), ["push", "/words", "z"]] }, { whole: [lock(2), IN_NODE] }, TICK], theirs: NO_NODE, ...NODE_FAILS, edition: { then: [TICK], left: ["locked", "tree", "words"] },
+    ours: [{ whole: [lock(1), ["push", "/words", "z"]] }, { whole: [lock(2), IN_NODE] }, TICK], theirs: NO_NODE, ...NODE_FAILS, then: [TICK], left: ["locked", "tree", "words"],
   },
   "one of several replacements": {
-    ours: [rename(2, "z"), rename(1, "y"), rename(0, "x")], theirs: [], later: [["remove", "/todo/1"]], strict: false,
-    onlyEdition: true, edition: { error: ["not_found", "ambiguous_key"], then: [rename(0, "x"), rename(1, "z")], left: ["todo"] },
+    ours: [rename(2, "z"), rename(1, "y"), rename(0, "x")], theirs: [], later: [["remove", "/todo/1"]],
+    error: ["not_found", "ambiguous_key"], then: [rename(0, "x"), rename(1, "z")], left: ["todo"],
   },
-  "no failure": { ours: [...DAY, "undo", ["insert", "/words/1", "m"], ["remove", "/words/0"], ["insert", "/words/0", "n"]], theirs: [], then: [...DAY.slice(0, -1), ["insert", "/words/1", "m"], ["replace", "/words/0", "n"]], edition: {} },
+  "no failure": { ours: [...DAY, "undo", ["insert", "/words/1", "m"], ["remove", "/words/0"], ["insert", "/words/0", "n"]], theirs: [], then: [...DAY.slice(0, -1), ["insert", "/words/1", "m"], ["replace", "/words/0", "n"]] },
 };
 for (const [name, script] of Object.entries(DAYS)) {
-  CASES[`a day's work, kicked: ${name}`] = { kick: true, notices: 1, strict: false, ...script };
-  CASES[`a day's work, demoted: ${name}`] = { demote: true, needsIds: true, notices: 1, onlyEdition: true, ...script };
+  CASES[`a day's work, kicked: ${name}`] = { kick: true, notices: 1, ...script };
+  CASES[`a day's work, demoted: ${name}`] = { demote: true, needsIds: true, notices: 1, ...script };
 }
 
-// Under edition 1, an edit stays out of a new list or text with the old name.
+// An edit stays out of a new list or text with the old name.
 const NEW_ROUNDS = {
   "a push": [["push", "/words", "z"], ["replace", "/words", []]],
   "typing": [["type", "/plain", [{ retain: 10 }, { insert: "!" }]], ["replace", "/plain", texts.plain]],
@@ -423,16 +416,16 @@ const NEW_ROUNDS = {
   "a push in a new map": [["type", "/tree/n/value/notes", [{ insert: "do " }]], ["replace", "/tree/n", node]],
 };
 for (const [name, [edit, round]] of Object.entries(NEW_ROUNDS)) {
-  const script = { ours: [edit], then: [edit], strict: false, edition: { error: "not_found", then: [] } };
+  const script = { ours: [edit], error: "not_found" };
   CASES[`a new round: ${name} is overtaken`] = { ...script, theirs: [["remove", round[1]], round] };
-  CASES[`a new round: ${name} is denied afterwards`] = { ...script, theirs: [round], demote: true, onlyEdition: true };
-  CASES[`a new round: ${name} is denied`] = { ...script, theirs: [], demote: true, needsIds: true, later: [round], onlyEdition: true };
+  CASES[`a new round: ${name} is denied afterwards`] = { ...script, theirs: [round], demote: true };
+  CASES[`a new round: ${name} is denied`] = { ...script, theirs: [], demote: true, needsIds: true, later: [round] };
 }
-CASES["a new round: a removed record is not put back"] = { ours: [TICK], theirs: [["replace", "/todo", []]], then: [["push", "/todo", card("a")], TICK], strict: false, edition: { error: "not_found", then: [] } };
+CASES["a new round: a removed record is not put back"] = { ours: [TICK], theirs: [["replace", "/todo", []]], error: "not_found" };
 CASES["a new round: the records of a removed list return"] = {
-  ours: TICK_ALL.slice(1), theirs: [["remove", "/todo"]], then: [["set", "/todo", ["a", "b"].map(card)], ...TICK_ALL.slice(1)], onlyEdition: true, edition: {},
+  ours: TICK_ALL.slice(1), theirs: [["remove", "/todo"]], then: [["set", "/todo", ["a", "b"].map(card)], ...TICK_ALL.slice(1)],
 };
-CASES["a new round: a moved record keeps its lists"] = { ours: [["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["push", "/done/0/tags", "t"]], onlyEdition: true, edition: {} };
+CASES["a new round: a moved record keeps its lists"] = { ours: [["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["push", "/done/0/tags", "t"]] };
 
 // Edits that were undone offline cancel out, also if no other user has written.
 const word = (index, value) => ["insert", `/words/${index}`, value];
@@ -446,7 +439,7 @@ const UNDONE = {
   "insertions behind a restored element": [[word(0, "p"), ["remove", "/words/1"], "undo", word(2, "q"), word(2, "r")], [word(0, "p"), word(2, "q"), word(2, "r")]],
 };
 for (const [name, [ours, then]] of Object.entries(UNDONE)) {
-  CASES[`undone offline: ${name}`] = { ours: [lock(1), ...ours], theirs: [], demote: true, strict: false, then: [lock(1), ...then], edition: { notices: 1 } };
+  CASES[`undone offline: ${name}`] = { ours: [lock(1), ...ours], theirs: [], demote: true, then: [lock(1), ...then], notices: 1 };
 }
 
 CASES["resume opens its object"] = { ours: [TICK], theirs: [], kick: true, closed: true, then: [TICK] };
@@ -454,7 +447,7 @@ CASES["resume opens its object"] = { ours: [TICK], theirs: [], kick: true, close
 // If no other user has written, resuming any session gives the content that its author had.
 const [firstSeed, seeds] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 20)];
 for (let seed = firstSeed; seed < firstSeed + seeds; ++seed) {
-  const session = { ...randomSession(new Chance(seed), INITIAL), theirs: [], edition: {} };
+  const session = { ...randomSession(new Chance(seed), INITIAL), theirs: [] };
   CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...session, kick: true };
-  CASES[`one report, demoted: SYNCLINE_FIRST_SEED=${seed}`] = { ...session, demote: true, onlyEdition: true, notices: 1 };
+  CASES[`one report, demoted: SYNCLINE_FIRST_SEED=${seed}`] = { ...session, demote: true, notices: 1 };
 }

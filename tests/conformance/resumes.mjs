@@ -2,7 +2,7 @@
 //
 //     node tests/conformance/resumes.mjs build/release/syncline [--sample]
 //
-// Each case runs with several clients, recoveries and options. With --sample, only a fifth of these combinations do.
+// Each case runs with several clients and recoveries. With --sample, only a fifth of these combinations do.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
@@ -16,7 +16,7 @@ import { CASES, INITIAL } from "./resume_cases.mjs";
 
 const WRITER = "hyperty://example.org/writer";
 const hub = await startHub({ data: temporaryDirectory() });
-const owner = syncer(hub, "owner");
+const owner = syncer(hub, "owner", { strictLists: false });
 const python = startPython(hub);
 test.after(async () => {
   python.stop();
@@ -50,7 +50,7 @@ function exactly(value, key) {
 const listed = (reports) => reports.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null]));
 
 /** With a `file`, each call starts a new syncer. */
-function javaScriptWriter(t, url, { isStrict, edition }, file) {
+function javaScriptWriter(t, url, file) {
   let [writer, isKicked, notices] = [undefined, false, 0];
   t.after(() => writer.close());
   const calls = {
@@ -86,11 +86,11 @@ function javaScriptWriter(t, url, { isStrict, edition }, file) {
   return async (name, argument) => {
     const isFirst = !writer;
     if (name === "notices") return notices;
-    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), edition ? { edition, strictLists: false } : { strictResume: isStrict });
+    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), { strictLists: false });
     const hasCopy = !isFirst && !isKicked;
     if (!hasCopy) await writer.goOnline();
     const object = await writer.subscribe(url);
-    if (file || !hasCopy) object.on("refused", () => ++notices);
+    if (file || !hasCopy) object.on("rejected", () => ++notices);
     const isOffline = name.startsWith("edit");
     isKicked = name === "learn of the kick";
     if (!isOffline && hasCopy) await Promise.all([object.once(isKicked ? "ended" : "synced"), writer.goOnline({ flush: !isKicked })]);
@@ -104,17 +104,16 @@ function javaScriptWriter(t, url, { isStrict, edition }, file) {
 const newFile = () => join(temporaryDirectory(), "client.db");
 const WRITERS = {
   JavaScript: javaScriptWriter,
-  "JavaScript with restarts": (t, url, mode) => javaScriptWriter(t, url, mode, newFile()),
-  Python: (t, url, { isStrict, edition }, file = newFile()) => (name, argument) =>
-    python.call(name, file, url, argument, edition ? { edition, strict_lists: false } : { strict_resume: isStrict }),
+  "JavaScript with restarts": (t, url) => javaScriptWriter(t, url, newFile()),
+  Python: (t, url, file = newFile()) => (name, argument) => python.call(name, file, url, argument, { strict_lists: false }),
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, kick, demote, closed, forbid, records, types, error, left, notices, ...mode }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, kick, demote, closed, forbid, records, types, error, left, notices }) {
   const url = unique();
   const create = (at) => owner.create(at, INITIAL, { access: demote ? "members" : "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
   if (demote) await owner.setMember(url, WRITER, "editor");
-  const call = makeWriter(t, url, { isStrict: !!mode.isStrict, edition: mode.hasEdition && 1 });
+  const call = makeWriter(t, url);
   // Two creations of one member make the writer rebuild its document.
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
@@ -163,15 +162,6 @@ for (const [name, script] of Object.entries(CASES)) {
   const recoveries = script.recreate ? ["recreation"] : script.kick ? ["kick"] : script.demote ? ["catch-up"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
-    for (const recovery of recoveries) {
-      const title = `${name}: ${language}, ${recovery}`;
-      if (!script.onlyStrict && !script.onlyEdition) combination(title, makeWriter, recovery, script);
-      if (script.edition) combination(`${title}, edition 1`, makeWriter, recovery, { ...script, ...script.edition, hasEdition: true });
-    }
-    if (script.strict === false || script.onlyEdition) continue;
-    const strictScript = { ...script, ...script.strict, isStrict: true };
-    for (const recovery of script.strict ? recoveries : recoveries.slice(-1)) {
-      combination(`${name}: ${language}, ${recovery}, strict`, makeWriter, recovery, strictScript);
-    }
+    for (const recovery of recoveries) combination(`${name}: ${language}, ${recovery}`, makeWriter, recovery, script);
   }
 }

@@ -29,7 +29,7 @@ def operate(board, operation, pointer, value=None):
 
 
 with syncline.Syncer(hub=sys.argv[1], identity=sys.argv[2]) as syncer:
-    syncer.on_refused(lambda *_: None)
+    syncer.on_rejected(lambda *_: None)
     boards = {}
     for line in sys.stdin:
         call, url, operations = json.loads(line)

@@ -123,7 +123,7 @@ async function yjsUpdate({ path, keys, value }) {
 const live = (edit) => async (write) => {
   const object = await write.user.syncer.subscribe(write.url);
   let rejection;
-  object.on("refused", (refusal) => (rejection = refusal.error ?? refusal));
+  object.on("rejected", (refusal) => (rejection = refusal.error ?? refusal));
   await edit(object, write);
   await object.flush();
   if (rejection) throw rejection;

@@ -48,7 +48,7 @@ class Ann {
     this.syncer = offlineSyncer(hub, "ann", fileStorage(this.file));
     if (isOnline) await this.syncer.goOnline();
     this.object = await this.syncer.subscribe(this.theirs.url);
-    this.object.on("refused", () => {});
+    this.object.on("rejected", () => {});
     this.history = new UndoHistory(this.object);
   }
 

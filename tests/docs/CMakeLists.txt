@@ -5,7 +5,6 @@ function(syncline_docs_test name script)
   set_tests_properties(docs.${name} PROPERTIES LABELS docs TIMEOUT 600)
 endfunction()
 
-syncline_docs_test(editions editions)
 syncline_docs_test(links links)
 syncline_docs_test(manual manual)
 syncline_docs_test(react react)

@@ -10,7 +10,7 @@ import { readSteps } from "./steps.mjs";
 const BEFORE = `
 import { Syncer } from "@syncline/client";
 
-const connect = (name) => new Syncer({ edition: 1, url: process.env.SYNCLINE_HUB, identity: "hyperty://example.org/" + name });
+const connect = (name) => new Syncer({ url: process.env.SYNCLINE_HUB, identity: "hyperty://example.org/" + name });
 const [syncer, bob] = [connect("alice"), connect("bob")];
 const object = await syncer.open("board", { schema: { additionalProperties: false } });
 const bobs = await bob.subscribe("board");

@@ -34,7 +34,7 @@ export const runBlock = (code, variables) =>
 export function newBrowser(t, hub) {
   const database = unique();
   return (user, options) => {
-    const tab = offlineSyncer(hub, user, indexedDbStorage(database), { edition: 1, ...options });
+    const tab = offlineSyncer(hub, user, indexedDbStorage(database), options);
     t.after(() => tab.close());
     return tab;
   };

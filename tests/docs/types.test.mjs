@@ -32,9 +32,3 @@ test("strict TypeScript accepts the JavaScript of the guides", () => {
   const program = ts.createProgram([pathOf("types/context.d.ts"), pathOf("types/usage.ts"), ...files.keys()], OPTIONS, host);
   assert.equal(ts.formatDiagnosticsWithColorAndContext(ts.getPreEmitDiagnostics(program), host), "");
 });
-
-test("with readonlyLists, a variable that useValue has typed takes read-only values", () => {
-  const host = ts.createCompilerHost(OPTIONS);
-  const program = ts.createProgram([pathOf("types/readonly_lists.ts")], OPTIONS, host);
-  assert.equal(ts.formatDiagnosticsWithColorAndContext(ts.getPreEmitDiagnostics(program), host), "");
-});

@@ -15,7 +15,7 @@ function(syncline_ledger name scripts seeds)
                        ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=${seeds}")
 endfunction()
 
-foreach(profile writes partial recovery core editions defaults releases members restores sign_outs stuck)
+foreach(profile writes partial recovery core leaving defaults releases members restores sign_outs stuck)
   syncline_ledger(${profile} ${profile} 8)
 endforeach()
 # Their seeds wait real seconds, or restore the hub.

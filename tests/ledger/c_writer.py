@@ -7,14 +7,14 @@ from c_api import Failure, call, request, serve, transact
 UNAVAILABLE = 503
 
 
-def describe(parked):
+def describe(edits):
     return [
         {
             "root": change.get("root", "data"),
             "path": [str(step) for step in change["path"]],
             "content": change.get("new", change.get("inserted")),
         }
-        for one in parked
+        for one in edits
         for change in one["changes"]
     ]
 
@@ -30,7 +30,7 @@ class Session:
         self.board = self.failure = self.outcomes = None
         self.reported, self.endings = set(), []
         self.syncer = handles.new("new", options, None)
-        handles.notices(self.syncer, None, "refused")  # in place of the log's warnings
+        handles.notices(self.syncer, None, "rejected")  # in place of the log's warnings
 
     def opened(self, code, error, board):
         if code:
@@ -60,11 +60,11 @@ class Session:
                 return request(self.syncer, "objects")
             case "save":
                 call("save", self.syncer, None)
-                new = [one for one in call("parked", self.syncer) if one["id"] not in self.reported]
+                new = [one for one in call("rejected", self.syncer) if one["id"] not in self.reported]
                 self.reported.update(one["id"] for one in new)
                 return describe(new)
             case "resume":
-                newest = call("parked", self.syncer)[-1:]
+                newest = call("rejected", self.syncer)[-1:]
                 for one in newest:
                     call("resume", self.syncer, self.url, one["id"], None)
                 call("undo_end_step", self.history)

@@ -14,10 +14,8 @@ export const EDITS_MAX = LETTERS.length - 1;
 const SAME_TURN = 0.25;
 /** The probabilities that an edit writes at two places, and that it then has a half that may be rejected. */
 const [TWO_PLACES, RISKY] = [0.3, 0.7];
-/** With the feature "editions", the probabilities that an edit writes at two places, and that such a transaction then throws. */
-const [TWO_PLACES_IN_EDITIONS, THROWS] = [0.7, 0.6];
-
-const isUndoneByException = (writer, idiom) => writer.edition === 1 || idiom.rollsBack;
+/** With the feature "exceptions", the probabilities that an edit writes at two places, and that such a transaction then throws. */
+const [TWO_PLACES_WITH_EXCEPTIONS, THROWS] = [0.7, 0.6];
 
 /** Returns `container` with `value` at `path`, or without that member if `value` is undefined. */
 export function withValue(container, [step, ...rest], value) {
@@ -101,10 +99,7 @@ function chooseBoth(run, writer, copy, chance, number) {
     if (!half.idiom) return null;
   }
   const step = { ...halves[0], and: halves[1], both };
-  const has = (feature) => run.setup.features.includes(feature);
-  // Where the writes stay, the exception would hide the error of a write that the schema rejects.
-  const mayThrow = has("editions") && isTransaction && (!has("schema") || isUndoneByException(writer, writer.idioms.both[both]));
-  if (mayThrow && chance.chance(THROWS)) step.throws = true;
+  if (run.setup.features.includes("exceptions") && isTransaction && chance.chance(THROWS)) step.throws = true;
   return planStep(copy, step, writer.idioms) && step;
 }
 
@@ -121,7 +116,7 @@ export async function chooseEdit(run, writer, chance, number) {
   const copy = fromCopy ? held.copy : await run.read(writer);
   if (!copy) return null;
   const mayBeBoth = !fromCopy && writer.idioms.both && number < EDITS_MAX && run.setup.features.includes("two places");
-  const twoPlaces = run.setup.features.includes("editions") ? TWO_PLACES_IN_EDITIONS : TWO_PLACES;
+  const twoPlaces = run.setup.features.includes("exceptions") ? TWO_PLACES_WITH_EXCEPTIONS : TWO_PLACES;
   for (let attempt = 0; attempt < 10; attempt++) {
     const step = mayBeBoth && chance.chance(twoPlaces) ? chooseBoth(run, writer, copy, chance, number) : chooseOne(run, writer, copy, chance, number, fromCopy);
     if (step) return { by: writer.name, ...step, ...(writer.disk && chance.chance(SAME_TURN) && { keepsTurn: true }) };
@@ -178,7 +173,7 @@ export async function performEdit(run, writer, step) {
     return;
   }
   // The ledger does not learn its tokens, so any that appears later is an `unknown token`.
-  if (step.throws && isUndoneByException(writer, idiom)) return expectCopy(run, writer, before, "half of a failed call");
+  if (step.throws) return expectCopy(run, writer, before, "half of a failed call");
   const movesOf = ({ edit }) => edit.moves?.map((name) => `${edit.place}/#${name}`) ?? [];
   // Within a transaction, a record's removal and insertion are one edit.
   const declares = ({ edit, idiom: its }) => !its?.copies || (edit.layout.of.name && (its.copies === "strings" || step.both));

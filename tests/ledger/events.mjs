@@ -13,7 +13,7 @@ import { BLOCKED_TAB_EVENTS } from "./blocked_tabs.mjs";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
 import { canClose, closeCopy, reopenCopy } from "./closed_copies.mjs";
 import { withValue } from "./edit.mjs";
-import { forget, keepsCopy, unsubscribe } from "./editions.mjs";
+import { forget, keepsCopy, unsubscribe } from "./leaving.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { GRANT_EVENTS } from "./lost_grants.mjs";
 import { loseObject } from "./lost_objects.mjs";
@@ -277,9 +277,9 @@ export const EVENTS = {
   "sign out": { needs: "sign-outs", weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: true }) },
   "sign out on a dead link": { needs: "sign-outs", isLocal: true, weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: false }) },
 
-  unsubscribe: { needs: "editions", opens: true, weight: 6, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: true }) },
-  "unsubscribe offline": { needs: "editions", isLocal: true, opens: true, weight: 10, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: false }) },
-  forget: { needs: "editions", weight: 5, for: (writer) => writer.file || isTab(writer), perform: forget },
+  unsubscribe: { needs: "leaving", opens: true, weight: 6, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: true }) },
+  "unsubscribe offline": { needs: "leaving", isLocal: true, opens: true, weight: 10, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: false }) },
+  forget: { needs: "leaving", weight: 5, for: (writer) => writer.file || isTab(writer), perform: forget },
 
   "lose the object": { needs: "lost objects", weight: 4, perform: loseObject },
   "lose the object and sign out": { needs: "lost objects", weight: 4, for: isClient, perform: loseObject },

@@ -35,10 +35,10 @@ export const PROFILES = {
     features: { ...FEATURES, "strict lists": 1, stalls: 1, defaults: 0.4, offline: 0.5, reloads: 0.6, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.25, rules: 0.25, resuming: 0.4 },
     members: [...ALL_MEMBERS.filter((name) => name !== "shapes"), "cards", "cards", "queue", "outline", "extras", "extras", "index", "memo", "likes", "guests"],
   },
-  editions: {
+  leaving: {
     steps: 60,
     writers: { ann: ["javascript", 0.7], bob: ["javascript", 0.4], cat: ["cpp", 0.7], eve: ["cpp without a file", 0.3], pam: ["python", 0.5], cid: ["c", 0.5] },
-    features: { "two places": 1, editions: 1, "strict lists": 1, stalls: 0.5, offline: 0.6, restarts: 0.4, undo: 0.5, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3 },
+    features: { "two places": 1, exceptions: 1, leaving: 1, "strict lists": 1, stalls: 0.5, offline: 0.6, restarts: 0.4, undo: 0.5, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3 },
     members: ALL_MEMBERS.filter((name) => name !== "shapes"),
   },
   defaults: {
@@ -113,7 +113,5 @@ export function setupOf(profile, seed, without = []) {
     ...features.filter((name) => name in MEMBERS_OF).map((name) => chance.pick(MEMBERS_OF[name])),
     ...(features.includes("releases") ? ["price", "cost", "draft", chance.pick(RETIRED), chance.pick(RETIRED)] : []),
   ];
-  // The writers take turns, so that both editions meet in each run.
-  const editions = features.includes("editions") ? Object.fromEntries(writers.map(([name], index) => [name, (seed + index) % 2])) : undefined;
-  return { seed, features, members, editions, steps: profile.steps, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
+  return { seed, features, members, steps: profile.steps, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
 }

@@ -80,7 +80,7 @@ export class Run {
   }
 
   async #start() {
-    const { seed, features, writers, editions = {} } = this.setup;
+    const { seed, features, writers } = this.setup;
     clock.reset(new Chance(seed));
     if (features.includes("lost objects")) await this.hub.backUp();
     await this.hub.nextRoom();
@@ -96,10 +96,7 @@ export class Run {
     if (features.includes("object restores")) this.restores = new Restores(this);
     await this.restores?.backUp();
     for (const [name, kind] of Object.entries(writers)) {
-      const strictness = editions[name] ? { edition: editions[name] } : { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), strictResume: this.ledger.isStrict };
-      const writer = Object.assign(this.#newWriter(name, kind), { ...strictness, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
-      // Without an edition, a copy from JavaScript's `subscribe` ends with its grant.
-      if (features.includes("lost grants") && writer.disk) writer.edition = 1;
+      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });

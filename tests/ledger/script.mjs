@@ -58,7 +58,7 @@ export function describeStep(step) {
   return `  ${by.padEnd(5)}${words.filter(Boolean).join(" ")}`;
 }
 
-export function describe({ writers, features, editions }, script) {
-  const cast = Object.entries(writers).map(([name, kind]) => `${name} (${kind}${editions?.[name] ? `, edition ${editions[name]}` : ""})`);
+export function describe({ writers, features }, script) {
+  const cast = Object.entries(writers).map(([name, kind]) => `${name} (${kind})`);
   return [`  with ${cast.join(", ")}${features.includes("schema") ? ", and the schema" : ""}`, ...script.map(describeStep)].join("\n");
 }

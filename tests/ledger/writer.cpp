@@ -150,11 +150,8 @@ syncline::SyncerOptions options_of(const Value& request) {
                                   .data = request["data"].string(),
                                   .poll = true,
                                   .strict_lists = is_set(request, "strict_lists"),
-                                  .strict_defaults = is_set(request, "strict_defaults"),
                                   .app_version = request["app_version"].as<std::uint64_t>(),
-                                  .load_on_demand = is_set(request, "load_on_demand"),
-                                  .strict_resume = is_set(request, "strict_resume"),
-                                  .edition = request.find("edition") != nullptr ? 1 : 0};
+                                  .load_on_demand = is_set(request, "load_on_demand")};
   if (is_set(request, "is_device")) {
     if (!options.data.empty()) options.data_key.assign(32, 7);
     options.merge_when_slow = true;
@@ -169,7 +166,7 @@ class Session {
   explicit Session(const Value& request)
       : syncer_(options_of(request)),
         url_(syncline::room_url(request["room"].string())),
-        on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
+        on_rejected_(syncer_.on_rejected([this](const std::string&, const syncline::Error& error) {
           notices_.emplace_back(error.message());
         })) {}
 
@@ -253,7 +250,6 @@ class Session {
       if (is_set(request, "throws")) throw Failure();
     };
     if (op == "transact") return object_.transact(write_all);
-    if (op == "transact_or_roll_back") return object_.transact_or_roll_back(write_all);
     Write parameters = parse(request);
     const auto make = [&] {
       if (op != "assign copy") return kWrites.at(op)(parameters);
@@ -262,7 +258,7 @@ class Session {
     };
     if (request.find("retried") == nullptr) return make();
     fail_after(make);
-    object_.transact_or_roll_back(make);
+    object_.transact(make);
   }
 
   Value presence() const {
@@ -275,7 +271,7 @@ class Session {
   /// Makes a write and removes everything, in a transaction that is rolled back.
   void fail_after(const std::function<void()>& write) const {
     try {
-      object_.transact_or_roll_back([&] {
+      object_.transact([&] {
         write();
         for (const std::string& key : object_.keys()) object_[key].remove();
         throw Failure();
@@ -297,8 +293,8 @@ class Session {
       if (card["id"].exists()) pins_.emplace(card["id"].as<std::string>(), card.pin());
   }
 
-  static void describe(const syncline::Parked& parked, Value::Array& reports) {
-    for (const syncline::Change& change : parked.changes) {
+  static void describe(const syncline::RejectedEdit& edit, Value::Array& reports) {
+    for (const syncline::Change& change : edit.changes) {
       Value::Array path;
       for (const std::string& step : syncline::parse_pointer(syncline::to_pointer(change.path)))
         path.emplace_back(step);
@@ -312,14 +308,14 @@ class Session {
   Value save() {
     syncer_.save().get();
     Value::Array reports;
-    for (const syncline::Parked& parked : syncer_.parked())
-      if (reported_.insert(parked.id).second) describe(parked, reports);
+    for (const syncline::RejectedEdit& edit : syncer_.rejected())
+      if (reported_.insert(edit.id).second) describe(edit, reports);
     return reports;
   }
 
   /// Resumes the program's newest rejected edit, if there is one, and returns its changes.
   Value resume() {
-    const std::vector<syncline::Parked> all = syncer_.parked();
+    const std::vector<syncline::RejectedEdit> all = syncer_.rejected();
     Value::Array reports;
     if (all.empty()) return reports;
     syncer_.resume(all.back()).get();
@@ -375,7 +371,7 @@ class Session {
   /// Empty while the copy is closed.
   std::optional<syncline::Pending<DataObject>> opening_;
   Value::Array notices_;
-  syncline::Handle on_refused_;
+  syncline::Handle on_rejected_;
   DataObject object_;
   std::optional<syncline::UndoHistory> history_;
   std::optional<syncline::View<Board>> view_;

@@ -15,14 +15,14 @@ class RollBack(Exception):
     pass
 
 
-def describe(parked):
+def describe(edits):
     return [
         {
             "root": change.root,
             "path": [str(step) for step in change.path],
             "content": change.inserted if change.new is None else change.new,
         }
-        for one in parked
+        for one in edits
         for change in one.changes
     ]
 
@@ -147,13 +147,13 @@ class Session:
     async def save(self):
         """Returns the rejected changes that no earlier call has returned."""
         await self.syncer.save()
-        parked = [one for one in self.syncer.parked() if one.id not in self.reported]
-        self.reported.update(one.id for one in parked)
-        return describe(parked)
+        edits = [one for one in self.syncer.rejected() if one.id not in self.reported]
+        self.reported.update(one.id for one in edits)
+        return describe(edits)
 
     async def resume(self):
         """Resumes the newest rejected edit, if there is one, and returns its changes."""
-        newest = self.syncer.parked()[-1:]
+        newest = self.syncer.rejected()[-1:]
         for one in newest:
             await self.syncer.resume(one)
         self.history.end_step()

@@ -49,7 +49,6 @@ export const syncer = new Syncer({
   url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
   identity: identityOf(me),
   storage: indexedDbStorage("kanban"),
-  edition: 1, // includes localFirst
   appVersion: 1,
 });
 

@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 
 export function Session({ hub, user, children }: { hub: string; user: string; children: ReactNode }) {
   return (
-    <SyncerProvider url={hub} identity={`hyperty://example.org/${user}`} storage={indexedDbStorage("notes")} edition={1}>
+    <SyncerProvider url={hub} identity={`hyperty://example.org/${user}`} storage={indexedDbStorage("notes")}>
       {children}
     </SyncerProvider>
   );

@@ -20,7 +20,7 @@ function App() {
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <SyncerProvider url={hub} identity="hyperty://example.org/alice" edition={1}>
+    <SyncerProvider url={hub} identity="hyperty://example.org/alice">
       <App />
     </SyncerProvider>
   </StrictMode>,

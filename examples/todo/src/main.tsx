@@ -8,7 +8,7 @@ const hub = import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455";
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <SyncerProvider url={hub} identity="hyperty://example.org/alice" storage={indexedDbStorage("todos")} edition={1}>
+    <SyncerProvider url={hub} identity="hyperty://example.org/alice" storage={indexedDbStorage("todos")}>
       <App />
     </SyncerProvider>
   </StrictMode>,

@@ -93,7 +93,7 @@ function showError(error: Error): void {
 
 async function start(): Promise<void> {
   const peer = await openPeer({ connect: relay ? [relay] : [], onStorageError: showError });
-  syncer = new Syncer({ url: peer.url, WebSocket: peer.WebSocket, edition: 1 });
+  syncer = new Syncer({ url: peer.url, WebSocket: peer.WebSocket });
   // After a full storage, this tells that the edits are stored.
   syncer.on("syncStatus", (status) => status?.unsent === 0 && errorLine.replaceChildren());
   const { url, code } = await chooseList(location.hash.slice(1));

@@ -68,7 +68,6 @@ export const COLUMNS = [
   },
   {
     name: "a late default beside a deleted value",
-    options: { strict_defaults: true },
     takes: (row) => row.initial !== undefined,
     async *play({ ann, bob }) {
       yield "disconnect";
@@ -85,7 +84,6 @@ export const COLUMNS = [
   },
   {
     name: "a late default with work in it",
-    options: { strict_defaults: true },
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.addDefault();
@@ -270,8 +268,7 @@ export const COLUMNS = [
     },
   },
   {
-    name: "a transaction that throws under edition 1",
-    options: { edition: 1 },
+    name: "a transaction that throws",
     async *play({ ann, bob }) {
       await ann.addAndThrow(9);
       await ann.sees([]);

@@ -30,7 +30,6 @@ export const LIMITS = [
   {
     cells: /^(hub|host)\/.*\/a late default with work in it\/.*\/(grid|polygon)$/,
     reason: "two users' defaults share only their equal rows, so a row that either has changed stays twice",
-    options: { strict_defaults: true },
     async *play({ ann, bob, row }) {
       yield "disconnect";
       for (const [user, work] of [[ann, 1], [bob, 2]]) {

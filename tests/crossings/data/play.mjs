@@ -57,7 +57,7 @@ async function* lifeOf(cell) {
 
 /** Sets `error` in each cell that fails. All `cells` have the same `script`. */
 export async function play(setting, cells) {
-  for (const program of [setting.ann, setting.bob]) program.columnOptions = cells[0].script.options;
+  for (const program of [setting.ann, setting.bob]) program.columnOptions = { strict_lists: false, ...cells[0].script.options };
   try {
     await setting.open();
     await forEach(cells, async (cell) => {

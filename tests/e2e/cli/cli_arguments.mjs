@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { run, temporaryDirectory } from "../support/support.mjs";
 
-const COMMANDS = ["hub", "token", "demo", "create", "get", "set", "delete", "watch", "ls", "info", "compact", "log", "revert", "name", "export", "import", "parked", "invite", "kick",
+const COMMANDS = ["hub", "token", "demo", "create", "get", "set", "delete", "watch", "ls", "info", "compact", "log", "revert", "name", "export", "import", "rejected", "invite", "kick",
   "access", "transfer", "accept", "decline", "execute", "event", "policy", "engine", "bench", "peer", "peers", "join", "found", "recover", "drop", "feed"];
 // Nothing listens there: whoever connects gets status 1 instead of 2.
 const nowhere = { SYNCLINE_HUB: "ws://127.0.0.1:1" };
@@ -55,8 +55,8 @@ test("unknown commands, options and missing arguments", async () => {
   await refused(["set", "comm://a/b", "/x"], /JSON is required/);
   await refused(["ls", "--nonsense"], /--nonsense/);
   await refused(["set", "comm://a/b", "/x", '"y"', "--text", "--replace"], /--replace/);
-  await refused(["parked", "--merge", "--data", "x.db"], /need an object URL/);
-  await refused(["parked", "comm://a/b", "--merge", "--rename", "comm://a/c", "--data", "x.db"], /--merge/);
+  await refused(["rejected", "--merge", "--data", "x.db"], /need an object URL/);
+  await refused(["rejected", "comm://a/b", "--merge", "--rename", "comm://a/c", "--data", "x.db"], /--merge/);
 });
 
 test("what comes later says so", async () => {
@@ -129,9 +129,9 @@ test("files that cannot be read or are not what they seem fail before anything i
     assert.match(stderr, /cannot read .*none\.json: No such file/);
   }
   const data = join(directory, "none.db");
-  const parked = await run(["parked", "--data", data], nowhere);
-  assert.equal(parked.status, 1);
-  assert.match(parked.stderr, /data file not found: .*none\.db/);
+  const rejected = await run(["rejected", "--data", data], nowhere);
+  assert.equal(rejected.status, 1);
+  assert.match(rejected.stderr, /data file not found: .*none\.db/);
   assert.ok(!existsSync(data));
   const folder = await run(["import", "comm://a/b", directory, "--format", "json"], nowhere);
   assert.match(folder.stderr, /is a directory/);

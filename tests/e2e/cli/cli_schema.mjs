@@ -105,6 +105,13 @@ test("raising the minimum of an object that has the schema warns that the operat
   assert.deepEqual(await states(), [{ ...MIGRATED, data: { title: "Plan" } }]);
 });
 
+test("a migration skips the objects whose minimum is higher", async () => {
+  const { urls, words, states } = await createAll([PLAN, PLAN]);
+  await ok(["schema", urls[1], writeTemporary(null, "none.json"), "--min-app-version", "3", ...as("ann")]);
+  assert.equal(await ok(words(...MIGRATION)), "2 objects: 1 migrated, 0 unchanged, 1 skipped, 0 failed");
+  assert.deepEqual(await states(), [MIGRATED, { ...untouched(PLAN), minimum: 3 }]);
+});
+
 test("--only-older migrates only the objects below the given minimum", async () => {
   const { urls, words, states } = await createAll([PLAN, PLAN, PLAN, PLAN]);
   const none = writeTemporary(null, "none.json");

@@ -108,20 +108,6 @@ test("update fails as offline if the connection ends during its read", async () 
   assert.equal(await erin.read(url, "/n"), 0);
 });
 
-test("a hub that lacks conditional edits gives a clear error", async () => {
-  /** Gives a conditional edit a type that this hub does not know either. */
-  class ToEarlierHub extends WebSocket {
-    send(frame) {
-      super.send(frame[0] === 56 ? Uint8Array.of(127, ...frame.subarray(1)) : frame);
-    }
-  }
-  const dave = new Syncer({ url: hub.url, identity: "hyperty://example.org/dave", WebSocket: ToEarlierHub });
-  sessions.push(dave);
-  const desk = await dave.subscribe((await create({})).url);
-  await assert.rejects(desk.update("/n", assert.fail), { code: 400, message: /upgrade it/ });
-  assert.deepEqual(await dave.edit(desk.url, [{ op: "set", pointer: "/n", value: 1 }]), { warnings: [] });
-});
-
 test("POST edit returns results, and a schema rejects the whole edit", async () => {
   const { url } = await create({ n: 1 }, { schema: { properties: { n: { maximum: 2 } } } });
   const ops = [{ op: "add", pointer: "/log", value: [] }, { op: "increment", pointer: "/n" }];

@@ -84,14 +84,3 @@ test("REST, the command and JavaScript state an editor and get its warnings", as
   assert.deepEqual(warnings, ['the editor has no mark bold, so it was left out: "b"']);
   assert.equal(console.warn.mock.callCount(), 1);
 });
-
-test("an operator can let older programs write with guessed names", async (t) => {
-  const hub = await startHub({ through: ["env", "SYNCLINE_GUESS_EDITOR=1"] });
-  t.after(() => hub.stop());
-  const write = (markdown) => run(["set", "page", "--root", "prosemirror", "--as", "markdown", markdown], hub.env);
-  await run(["create", "page"], hub.env);
-  await write("The roof is due on Friday.");
-  const { status, stderr } = await write("The roof is due on *Friday*.");
-  assert.equal(status, 0, stderr);
-  assert.match(stderr, /an editor without "em" deletes the text/);
-});

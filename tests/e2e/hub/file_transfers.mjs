@@ -114,19 +114,3 @@ test("an upload with Content-Range must be the whole file", async (t) => {
   assert.deepEqual(await board.files(), []);
   assert.equal((await post("bytes 0-4/5")).status, 201);
 });
-
-test("a hub of version 0.3 takes small files in steps, and has no links", async (t) => {
-  const contents = [];
-  // Such a hub ignores the content of `begin`, and does not know `link`.
-  const socket = tapped((message, send) => {
-    if (message.op !== "begin") return send(message.op === "link" ? { ...message, op: "unknown" } : message);
-    contents.push(message.bytes.length);
-    send({ ...message, bytes: new Uint8Array() });
-  });
-  const board = await (await startTokenHub(t)).connect(tokenOf("ann"), { WebSocket: socket }).create(unique());
-  for (const file of [await board.upload(SMALL), await board.upload(SMALL)]) {
-    assert.equal(await digestOf(await board.download(file)), digest(SMALL));
-    await assert.rejects(board.fileUrl(file), { reason: "unknown_message", message: /does not support links to files: upgrade it/ });
-  }
-  assert.deepEqual(contents, [SMALL.length, 0]);
-});

@@ -259,7 +259,7 @@ for (const name of ["this", "a released"]) {
       assert.equal((await client.create(unique(), {}, { access: "members" })).access, "members");
       const { url } = await newDoc("viewer");
       const copy = await client.subscribe(url);
-      copy.on("refused", () => {});
+      copy.on("rejected", () => {});
       assert.throws(() => (copy.value.title = "Viewer's"), DENIED);
       await ann.setMember(url, BOB, "editor");
       await mayWrite(copy, "all");

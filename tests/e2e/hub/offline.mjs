@@ -48,8 +48,8 @@ test("what was written goes up once", async () => {
   assert.deepEqual(await numbers(hub.env), [...before, 99]);
   await run(["set", URL, "/list/-", "100"], { ...hub.env, SYNCLINE_DATA: file });
   assert.deepEqual(await numbers(hub.env), [...before, 99, 100]);
-  const parked = await run(["parked"], { ...hub.env, SYNCLINE_DATA: file });
-  assert.deepEqual([parked.status, parked.stdout], [0, ""]);
+  const rejected = await run(["rejected"], { ...hub.env, SYNCLINE_DATA: file });
+  assert.deepEqual([rejected.status, rejected.stdout], [0, ""]);
   await hub.stop();
 });
 
@@ -109,15 +109,15 @@ test("what the hub refuses fails, and what was refused later waits for better ru
   succeeds(await alice.online("set", url, "/x", "4"));
   kept(await alice.offline("set", url, "/x", "5"), /will sync when the hub/);
   succeeds(await bob.online("access", url, "owner"));
-  for (const when of ["when it is parked", "later"]) {
-    const told = await alice.online("parked");
+  for (const when of ["when it is rejected", "later"]) {
+    const told = await alice.online("rejected");
     const changes = JSON.parse(told.stdout).changes.map(({ path, by }) => [path, by]);
     assert.deepEqual(changes, [[["x"], "hyperty://example.org/alice"]], when);
   }
   succeeds(await bob.online("access", url, "open"));
-  assert.equal((await alice.online("parked", url, "--resume")).status, 0);
+  assert.equal((await alice.online("rejected", url, "--resume")).status, 0);
   succeeds(await bob.online("get", url), '{"x":5}');
-  succeeds(await alice.online("parked"));
+  succeeds(await alice.online("rejected"));
   succeeds(await bob.online("delete", url));
   fails(await alice.online("set", url, "/x", "6"), /deleted/);
   await hub.stop();
@@ -136,33 +136,32 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
   kept(await alice.online("set", renamed, "/n", "1"), /saved in .*rejected \S+taken-renamed --data \S+alice\.db --rename URL, --merge or --discard/);
   const waiting = (await alice.online("rejected")).stdout.split("\n").map(JSON.parse);
   assert.deepEqual(waiting.map(({ url, id, reason }) => [url, id, reason]), [dropped, merged, renamed].map((url) => [url, 0, "exists"]));
-  succeeds(await alice.online("parked", renamed, "--rename", `${renamed}-2`));
+  succeeds(await alice.online("rejected", renamed, "--rename", `${renamed}-2`));
   holds(await bob.online("get", `${renamed}-2`), { mine: 1, n: 1 });
-  succeeds(await alice.online("parked", merged, "--merge"));
+  succeeds(await alice.online("rejected", merged, "--merge"));
   holds(await bob.online("get", merged), { theirs: 1, mine: 1 });
-  assert.equal((await alice.online("parked", dropped, "--drop")).status, 0);
+  assert.equal((await alice.online("rejected", dropped, "--discard")).status, 0);
   succeeds(await alice.online("get", dropped), '{"theirs":1}');
-  succeeds(await alice.online("parked"));
-  fails(await alice.online("parked", merged, "--merge"), /has no URL conflict/);
+  succeeds(await alice.online("rejected"));
+  fails(await alice.online("rejected", merged, "--merge"), /has no URL conflict/);
   await hub.stop();
 });
 
-test("--edition 1 rejects a reordering, and an unknown edition is wrong usage", async () => {
+test("a reordering is rejected, and an edition other than 1 is wrong usage", async () => {
   const hub = await startHub();
   const alice = person("alice", hub);
   const url = "comm://example.org/edition";
   const reversed = '[{"id":"b"},{"id":"a"}]';
   succeeds(await alice.online("create", url, "--data", '{"cards":[{"id":"a"},{"id":"b"}]}', "--access", "open", "--edition", "1"));
-  fails(await alice.online("set", url, "/cards", reversed, "--edition", "1"), /strict_lists/);
-  const move = await run(["edit", url, '[{"op":"move","from":"/cards/0","pointer":"/cards/1"}]', "--edition", "1"], hub.env);
+  fails(await alice.online("set", url, "/cards", reversed), /strict_lists/);
+  const move = await run(["edit", url, '[{"op":"move","from":"/cards/0","pointer":"/cards/1"}]'], hub.env);
   assert.deepEqual([move.status, /strict_lists/.test(move.stderr)], [1, true], move.stderr);
-  for (const edition of ["2", "-1", "1.5", "new"]) {
+  for (const edition of ["0", "2", "-1", "1.5", "new"]) {
     for (const { status, stderr } of [await alice.online("get", url, "--edition", edition), await run(["get", url, "--edition", edition], hub.env)]) {
       assert.equal(status, 2, stderr);
-      assert.match(stderr, /unknown edition .*: the highest known edition is 1/);
+      assert.match(stderr, /unknown edition .*: the only one is 1/);
     }
   }
-  succeeds(await alice.online("set", url, "/cards", reversed));
   const bob = person("bob", hub);
   kept(await bob.offline("create", url), /will sync when the hub/);
   assert.equal(JSON.parse((await bob.online("rejected", url, "--discard")).stdout).reason, "exists");
@@ -183,8 +182,8 @@ test("what no hub takes is named and holds up nothing else", async () => {
   const env = { ...hub.env, SYNCLINE_DATA: data };
   assert.deepEqual(await run(["create", small], env), { status: 0, stdout: "", stderr: "" });
   assert.deepEqual(await run(["set", small, "/n", "1"], env), { status: 0, stdout: "", stderr: "" });
-  const parked = JSON.parse((await run(["parked"], env)).stdout);
-  assert.deepEqual([parked.url, parked.reason], [large, "too_large"]);
+  const rejected = JSON.parse((await run(["rejected"], env)).stdout);
+  assert.deepEqual([rejected.url, rejected.reason], [large, "too_large"]);
   succeeds(await alice.online("get", small), '{"n":1}');
   await hub.stop();
 });

@@ -148,25 +148,6 @@ test("bad options get 400 with their cause", async () => {
   await assert.rejects(list.setLimit(5), { code: 503, reason: "closed" });
 });
 
-test("a hub without queries ignores no option, and still resizes a plain list", async (t) => {
-  // It does not know the type, which is the first byte.
-  class OlderHub extends WebSocket {
-    send(frame) {
-      super.send(frame[0] === 67 ? Uint8Array.of(120, ...frame.subarray(1)) : frame);
-    }
-  }
-  const carol = syncer(hub, "carol", { WebSocket: OlderHub });
-  t.after(() => carol.close());
-  const [glob] = await folderOf({ a: {}, b: {} });
-  const unsupported = { code: 400, reason: "unknown_message", message: /does not support queries/ };
-  for (const options of [{ count: true }, { search: "" }, { limit: 1001 }]) await assert.rejects(carol.watchList(glob, options), unsupported);
-  await assert.rejects(carol.readList(glob), unsupported);
-  const list = await carol.watchList(glob, { limit: 1 });
-  await assert.rejects(list.setLimit(2000), unsupported);
-  await list.setLimit(2);
-  assert.equal(names(list), "a,b");
-});
-
 test("a plain list grows by the difference, and keeps its limit on the next connection", async (t) => {
   const carol = offlineSyncer(hub, "carol");
   t.after(() => carol.close());

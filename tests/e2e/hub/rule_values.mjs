@@ -52,7 +52,7 @@ async function request(url, route, body, { name = "bob", at = hub } = {}) {
 async function accepts(url, edit) {
   const his = await bob.subscribe(url);
   let isRejected = false;
-  his.on("refused", () => (isRejected = true));
+  his.on("rejected", () => (isRejected = true));
   try {
     edit(his.value, his);
   } catch (error) {
@@ -413,7 +413,7 @@ test("the hub's path rules judge initial content", async () => {
   assert.equal((await request(unique(), "update", stateWith((_, doc) => doc.getText("minutes").insert(0, "a")))).ok, false);
   assert.equal((await request(null, null, { url: unique(), data: { goal: 1 } }, { name: "lead" })).ok, true);
   assert.equal((await request(null, null, { url: unique(), data: { title: 1 } }, { name: "guest" })).ok, true);
-  const older = await startHub({ more: ["--config", fileWith({ access: { rules: [deny("write", "/goal")] } })] });
+  const older = await startHub({ more: ["--config", fileWith({ access: { version: 1, rules: [deny("write", "/goal")] } })] });
   assert.equal((await request(null, null, { url: unique(), data: { goal: 1 } }, { at: older })).ok, true);
   await older.stop();
 });

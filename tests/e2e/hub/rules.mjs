@@ -26,7 +26,7 @@ const deny = (path, actions = "write") => ({ effect: "deny", actions, who: "*", 
 async function attempt(initial, access, edit) {
   const { url } = await owner.create(unique(), initial, { access });
   const his = await bob.subscribe(url);
-  his.on("refused", () => {});
+  his.on("rejected", () => {});
   try {
     edit(his.value);
   } catch (error) {
@@ -125,7 +125,7 @@ test("such a creator's edits obey the rules, and end with its right to write", a
   const manages = { effect: "allow", actions: ["write", "administer"], who: id("owner") };
   const access = { rules: [reads, manages, { effect: "allow", actions: "write", who: "*", path: "/text" }] };
   const forced = await bob.create(unique(), { text: "a" }, { access });
-  forced.on("refused", () => {});
+  forced.on("rejected", () => {});
   forced.data.set("verdict", "innocent");
   await assert.rejects(forced.flush(), { code: 403 });
   assert.deepEqual([await owner.read(forced.url), forced.rejected.length], [{ text: "a" }, 1]);

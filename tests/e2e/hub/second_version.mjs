@@ -351,7 +351,7 @@ test("without a storage, the unsent edits are reported", async (t) => {
   const copy = await bob.subscribe(url);
   await editOffline(bob, copy);
   await migrate(url, { minAppVersion: 2 });
-  const refusal = copy.once("refused");
+  const refusal = copy.once("rejected");
   await bob.setOnline(true);
   assert.equal((await refusal).error.reason, "upgrade_required");
   assert.deepEqual(writesOf(copy.rejected).sort(), [
@@ -365,7 +365,7 @@ test("an edit that races a new minimum is either stored or reported", async (t) 
   for (let round = 0; round < 20; round++) {
     const { url } = await owner.create(unique(), {}, { access: "open" });
     const copy = await bob.subscribe(url);
-    copy.on("refused", () => {});
+    copy.on("rejected", () => {});
     const written = [];
     for (let step = 0; step < 50 && !copy.ended; step++) {
       written.push(`key${step}`);

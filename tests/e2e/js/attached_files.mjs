@@ -22,7 +22,7 @@ async function offlineCopy(t, spoil = () => {}) {
     spoil(changes);
     return write(changes);
   };
-  const ann = offlineSyncer(hub, "ann", storage, { localFirst: true });
+  const ann = offlineSyncer(hub, "ann", storage);
   t.after(() => ann.close());
   await ann.goOnline();
   const copy = await ann.subscribe(hers.url);

@@ -71,7 +71,7 @@ test("only the owner writes an owner's object, whatever a program forges", async
   assert.equal(theirs.mayWrite, "none");
   assert.throws(() => theirs.transact((data) => data.set("title", "Bob's")), { code: 403 });
   const before = theirs.doc;
-  const refused = theirs.once("refused");
+  const refused = theirs.once("rejected");
   before.transact(() => before.getMap("data").set("title", "Bob's"));
   const { error } = await within(refused, "the refusal");
   assert.equal(error.code, 403);
@@ -86,7 +86,7 @@ test("only the owner writes an owner's object, whatever a program forges", async
 test("a change that is too large for the hub is undone, and the rest goes on", async () => {
   const url = "comm://example.org/large";
   const mine = await alice.create(url, { title: "Plan" }, { access: "open" });
-  const refused = mine.once("refused");
+  const refused = mine.once("rejected");
   mine.transact((data) => data.set("title", "x".repeat(17 << 20)));
   mine.transact((data) => data.set("n", 1));
   await within(mine.flush(), "the end of waiting");
@@ -103,7 +103,7 @@ test("an object has its schema, and other access rules when it gets them", async
   const mine = await alice.create(url, { n: 1 }, { schema });
   const theirs = await bob.subscribe(url);
   assert.deepEqual([mine.schema, theirs.schema], [schema, schema]);
-  const refused = mine.once("refused");
+  const refused = mine.once("rejected");
   mine.transact((data) => data.set("n", "two"));
   assert.equal((await within(refused, "the refusal")).error.code, 422);
   assert.deepEqual(mine.toJSON(), { n: 1 });

@@ -34,7 +34,7 @@ async function shared(initial, { file, ...options } = {}) {
   await alice.goOnline();
   const mine = await alice.subscribe(theirs.url);
   const refusals = [];
-  mine.on("refused", ({ error }) => refusals.push(`${error.code} ${error.reason}`));
+  mine.on("rejected", ({ error }) => refusals.push(`${error.code} ${error.reason}`));
   return { url: theirs.url, theirs, alice, mine, refusals };
 }
 
@@ -348,7 +348,7 @@ for (const compactsFirst of [false, true]) {
     own = await startHub({ data: backup, port });
     await admin.goOnline();
     if (!compactsFirst) await admin.compact(mine.url);
-    const refused = mine.once("refused");
+    const refused = mine.once("rejected");
     await alice.goOnline();
     const { edit } = await within(refused, "a report");
     assert.deepEqual([mine.value, edit.writes.find(({ path }) => path[0] === "lost").value], [{ kept: 1 }, 2]);

@@ -25,7 +25,7 @@ async function openPage(t, storage) {
   t.after(() => bob.close());
   await bob.goOnline();
   const page = await bob.subscribe(hers.url);
-  page.on("refused", () => {});
+  page.on("rejected", () => {});
   const editor = editorDocument(page);
   const body = editor.doc.getText("body");
   return {
@@ -146,7 +146,7 @@ test("offline typing survives a reload", async (t) => {
   const again = offlineSyncer(hub, "bob", fileStorage(file));
   t.after(() => again.close());
   const reopened = await again.subscribe(page.url);
-  reopened.on("refused", () => {});
+  reopened.on("rejected", () => {});
   const text = editorDocument(reopened).doc.getText("body");
   text.insert(6, "!");
   await again.goOnline();

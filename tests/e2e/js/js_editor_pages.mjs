@@ -43,7 +43,7 @@ async function bundle(editor) {
     app.open = async ({ url, token, page, name }) => {
       app.syncer = new Syncer({ url, token, WebSocket: Socket });
       app.page = await app.syncer.subscribe(page);
-      app.page.on("refused", () => {});
+      app.page.on("rejected", () => {});
       app.page.on("rebuilt", () => ++app.rebuilds);
       app.editor = bind(document.querySelector("#editor"), editorDocument(app.page), name);
       app.input = document.querySelector("[contenteditable]");

@@ -75,7 +75,7 @@ class User {
     await owner.setMember(url, user.identity, "editor");
     await user.syncer.goOnline();
     user.object = await user.syncer.subscribe(url);
-    user.object.on("refused", () => {});
+    user.object.on("rejected", () => {});
     user.object.on("rebuilt", () => ++user.rebuilds);
     user.editor = editorDocument(user.object);
     user.screen = new Screen(rootsOf(user.editor.doc));

@@ -24,7 +24,7 @@ async function subscriber(t, url, options) {
   t.after(() => writer.close());
   await writer.goOnline();
   const object = await writer.subscribe(url, options);
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   return { writer, object };
 }
 
@@ -227,7 +227,7 @@ test("a rejection is logged with its path and reason, unless it has a listener",
   object.transact(() => Object.assign(object.value, { n: -1, map: {} }));
   object.value.map.inner = 1;
   await object.flush();
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   object.value.n = -2;
   await object.flush();
   const lines = mock.calls.map((call) => call.arguments[0].match(/ at (.*?\))/)[1]);
@@ -302,7 +302,7 @@ test("the rejection of a stored edit does not download the object", async (t) =>
   const second = offlineSyncer(hub, "writer", fileStorage(file));
   t.after(() => second.close());
   const object = await second.subscribe(url);
-  await Promise.all([object.once("refused"), second.goOnline()]);
+  await Promise.all([object.once("rejected"), second.goOnline()]);
   assert.equal(object.value.n, 1);
   assert.ok(bytesReceived(second) < 10_000);
 });

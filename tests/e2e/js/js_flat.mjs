@@ -181,7 +181,7 @@ for (const creation of ["online", "offline", "before a restart"]) {
       writer = session(file);
       object = await writer.subscribe(url);
     }
-    object.on("refused", () => {});
+    object.on("rejected", () => {});
     // The overwrites amount to 200 KiB.
     object.transact(() => (object.value.note = "allowed"));
     for (let n = 1; n <= 20; ++n) object.transact(() => Object.assign(object.value, { note: `${n}`.padEnd(10240), locked: n }));
@@ -200,7 +200,7 @@ test("under hub-wide rules alone, a denied overwrite spares the creator's allowe
   const object = await writer.create(unique(), { note: "", locked: 0 }, { access: "open" });
   await writer.read(object.url);
   await writer.goOffline();
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   object.transact(() => (object.value.note = "allowed"));
   for (let n = 1; n <= 20; ++n) object.transact(() => Object.assign(object.value, { note: `${n}`.padEnd(10240), locked: n }));
   await writer.goOnline();

@@ -94,7 +94,7 @@ function write(doc, seed, sure) {
 async function compare(object, seed, sure, counts) {
   const before = stateOf(object.doc);
   let thrown, refused;
-  const off = object.on("refused", (refusal) => (refused ??= refusal));
+  const off = object.on("rejected", (refusal) => (refused ??= refusal));
   try {
     object.transact(() => write(object.doc, seed, sure));
   } catch (error) {

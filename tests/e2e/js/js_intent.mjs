@@ -344,7 +344,7 @@ test("undoing a seed leaves its node for another user's redo", async (t) => {
 test("undoing a resumed edit leaves the restored record if another user has written in it", async (t) => {
   const { hers, his, merged, bob } = await apart(t, { todo: cards(1) });
   const history = new UndoHistory(his);
-  his.on("refused", () => {});
+  his.on("rejected", () => {});
   his.value.todo[0].votes = 1;
   history.endStep();
   hers.value.todo.pop();
@@ -374,7 +374,7 @@ for (const [offline, online] of [[["undo"], ["redo"]], [[], ["undo", "redo"]]]) 
 test("undo passes over a removal that a move has overtaken", async (t) => {
   const { hers, his, merged } = await apart(t, { todo: cards(1, 2), done: [] });
   const history = new UndoHistory(his);
-  his.on("refused", () => history.undo());
+  his.on("rejected", () => history.undo());
   his.value.title = "His";
   history.endStep();
   his.value.todo.pop();

@@ -49,7 +49,7 @@ async function play(t, steps, offline) {
 
   alice = offlineSyncer(hub, "alice", fileStorage(file));
   hers = await alice.subscribe(his.url);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   await alice.goOnline();
   return { alice, hers };
 }

@@ -71,14 +71,14 @@ const losesGrant = (copy) => becomes(() => copy.mayWrite, "none");
 
 /** The copies that stay open. */
 const STAYING = {
-  "a subscribed copy under edition 1": [{ edition: 1 }, async (ann) => ann.subscribe((await newReport()).url)],
-  "an opened copy": [{}, async (ann) => ann.open((await newReport()).url)],
-  "the owner's opened copy": [{}, (ann) => ann.open(unique("teams/north/report"), { initial: { lines: [] }, access: "open" })],
+  "a subscribed copy": async (ann) => ann.subscribe((await newReport()).url),
+  "an opened copy": async (ann) => ann.open((await newReport()).url),
+  "the owner's opened copy": (ann) => ann.open(unique("teams/north/report"), { initial: { lines: [] }, access: "open" }),
 };
 
-for (const [kind, [options, open]] of Object.entries(STAYING)) {
+for (const [kind, open] of Object.entries(STAYING)) {
   test(`${kind} keeps its writes, and goes on when the grant returns`, async () => {
-    const ann = start("ann", { database: unique(), ...options });
+    const ann = start("ann", { database: unique() });
     const copy = await open(ann);
     const [report, editor, seen] = [await bob.subscribe(copy.url), editorDocument(copy), []];
     copy.on("access", () => seen.push(copy.mayWrite));
@@ -120,27 +120,25 @@ test("a copy without a grant does not poll, is not loaded at a start, and does n
   await start("ann", { database, team: "south" }).signOut({ timeout: Infinity });
 });
 
-for (const edition of [0, 1]) {
-  test(`the edit of a closed copy stays unsent until the grant returns, under edition ${edition}`, async () => {
-    const [database, report] = [unique(), await newReport()];
-    const online = start("ann", { database });
-    await online.subscribe(report.url);
-    await online.close();
-    const offline = start("ann", { database, WebSocket: NoNetwork });
-    (await offline.subscribe(report.url)).value.lines.push("typed");
-    await offline.close();
+test("the edit of a closed copy stays unsent until the grant returns", async () => {
+  const [database, report] = [unique(), await newReport()];
+  const online = start("ann", { database });
+  await online.subscribe(report.url);
+  await online.close();
+  const offline = start("ann", { database, WebSocket: NoNetwork });
+  (await offline.subscribe(report.url)).value.lines.push("typed");
+  await offline.close();
 
-    const ann = start("ann", { database, edition, team: "south" });
-    await assert.rejects(ann.flush(), NOT_FOUND);
-    await ann.unsubscribe(report.url);
-    await assert.rejects(ann.flush(), NOT_FOUND);
-    assert.deepEqual([await ann.rejected(), ann.subscriptions.objects], [[], []]);
-    ann.moveTo("north");
-    await arrives(report);
-  });
-}
+  const ann = start("ann", { database, team: "south" });
+  await assert.rejects(ann.flush(), NOT_FOUND);
+  await ann.unsubscribe(report.url);
+  await assert.rejects(ann.flush(), NOT_FOUND);
+  assert.deepEqual([await ann.rejected(), ann.subscriptions.objects], [[], []]);
+  ann.moveTo("north");
+  await arrives(report);
+});
 
-test("without an edition, a subscribed copy ends and stays stored, and its hook opens it again", async (t) => {
+test("a hook shows whether a grant lets the user write", async (t) => {
   const [ann, report] = [start("ann", { database: unique() }), await newReport()];
   function Report() {
     const { object, error } = hooks.useObject(ann, report.url);
@@ -150,7 +148,7 @@ test("without an edition, a subscribed copy ends and stays stored, and its hook 
   const page = mount(t, React.createElement(Report));
   await page.shows("true");
   ann.moveTo("south");
-  await page.shows("404");
+  await page.shows("false");
   await ann.flush();
   assert.deepEqual(await ann.objects(), [report.url]);
   ann.moveTo("north");
@@ -158,27 +156,25 @@ test("without an edition, a subscribed copy ends and stays stored, and its hook 
 });
 
 test("without a grant or a copy, create fails with 403 and subscribe with 404", async () => {
-  const [ann, { url }] = [start("ann", { database: unique(), edition: 1, team: "south" }), await newReport()];
+  const [ann, { url }] = [start("ann", { database: unique(), team: "south" }), await newReport()];
   await assert.rejects(ann.create(`${url}-2`), { code: 403 });
   await assert.rejects(ann.open(url), { code: 403 });
   await assert.rejects(ann.subscribe(url), NOT_FOUND);
   assert.deepEqual(await ann.objects(), []);
 });
 
-test("the backend's denial ends a copy only without an edition, and the others go on at reconnect(), open or flush", async () => {
+test("after the backend's denial, a copy goes on at reconnect(), open or flush", async () => {
   const reports = [await newReport("backend"), await newReport("backend"), await newReport("backend")];
-  const [older, anns] = [start("ann", { database: unique() }), reports.map(() => start("ann", { edition: 1 }))];
-  const ending = await older.subscribe(reports[0].url);
+  const [asking, anns] = [start("ann"), reports.map(() => start("ann"))];
   const copies = await Promise.all(reports.map(({ url }, at) => anns[at].subscribe(url)));
   for (const { url } of reports) withdrawn.add(url);
   await Promise.all(copies.map(losesGrant));
-  await becomes(() => ending.ended?.code, 403);
   for (const { value } of copies) value.lines.push("typed");
 
   withdrawn.clear();
   // The hub still has the denial in its cache.
   anns[0].reconnect();
-  for (const { url } of reports) await until(() => older.can(url, "read").catch(() => false), "the right to read");
+  for (const { url } of reports) await until(() => asking.can(url, "read").catch(() => false), "the right to read");
   await anns[1].subscribe(reports[1].url);
   await copies[2].flush();
   await Promise.all(reports.map(arrives));

@@ -119,7 +119,7 @@ test("a waiting copy logs a warning, and survives a reload", async (t) => {
 
 test("a waiting copy sends nothing to another identity's object at its URL", async (t) => {
   const { site, ann, bob, hers, his, read } = await lose(t, { access: "open" });
-  his.on("refused", () => {});
+  his.on("rejected", () => {});
   his.value.notes.push("for Ann");
   await connect(ann);
   await until(() => hers.channel !== 0, "the owner's channel");
@@ -381,7 +381,7 @@ test("the copy of a deleted object is not kept if an earlier object is restored 
   await site.ask("ann", (device) => device.delete(URL));
   const { status, stderr } = await run(["restore", file, "--hub", site.env.SYNCLINE_HUB, "--only", URL, "--replace"]);
   assert.equal(status, 0, stderr);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   await connect(ann);
   await until(() => hers.value.ann === 1, "the restored object");
   assert.deepEqual(hers.rejected, []);

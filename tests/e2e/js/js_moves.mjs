@@ -32,7 +32,7 @@ async function share(access = "open", schema = undefined) {
   const url = unique();
   const hers = await alice.create(url, { board: { todo: [1, 2, 3].map(card), done: [] } }, { access, schema });
   const his = await bob.subscribe(url);
-  for (const object of [hers, his]) object.on("refused", () => {});
+  for (const object of [hers, his]) object.on("rejected", () => {});
   const sync = async () => {
     for (const each of [alice, bob]) await each.flush();
     for (const each of [alice, bob]) await each.ping();
@@ -164,7 +164,7 @@ for (const [name, edit] of Object.entries(EDITS)) {
       if (compacts) await alice.compact(url);
       carol = offlineSyncer(hub, "carol", fileStorage(file));
       const again = await carol.subscribe(url);
-      again.on("refused", () => {});
+      again.on("rejected", () => {});
       await carol.goOnline();
       await sync();
       assert.deepEqual([hers.toJSON(), again.toJSON()], [expected, expected]);
@@ -192,7 +192,7 @@ test("the author of an offline edit is told of a removal and of a move", async (
   await carol.goOnline();
   const object = await carol.subscribe(url);
   const { doc } = object;
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   const title = ["board", "todo", 0, "title"];
   for (const [change, expected] of [[({ todo }) => todo.shift(), [title]], [MOVES["shift and push"], [title, title]]]) {
     await carol.goOffline();
@@ -247,7 +247,7 @@ test("a rejected addition is not counted with the later ones", async () => {
   const url = unique();
   await alice.create(url, { votes: {}, title: "" }, { access: "open", schema: { properties: { title: { type: "string" } } } });
   const object = await bob.subscribe(url);
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   for (const amount of [1, 10, 100, 1000]) {
     object.transact(() => {
       new Counter(object.value.votes).add(amount);
@@ -324,7 +324,7 @@ for (const reorder of REORDERINGS) {
 }
 
 test("with strictLists, an update may filter a list, but not sort it", async (t) => {
-  const carol = syncer(hub, "carol", { strictLists: true });
+  const carol = syncer(hub, "carol");
   t.after(() => carol.close());
   const object = await carol.create(unique(), { tags: ["c", "b", "a"] });
   await assert.rejects(object.update("/tags", (tags) => tags.sort()), { code: 400, reason: "strict_lists" });
@@ -337,7 +337,7 @@ test("with strictLists, a filter works under rules that make it replace the list
     { effect: "deny", actions: "change", who: "*", path: "/board/todo/*/title" },
     { effect: "deny", actions: "write", who: "group:guests", path: "/board/done" },
   ];
-  const carol = syncer(hub, "carol", { strictLists: true });
+  const carol = syncer(hub, "carol");
   t.after(() => carol.close());
   const { url, sync } = await share({ version: 1, rules });
   const { board } = (await carol.subscribe(url)).value;
@@ -354,7 +354,7 @@ for (const [name, access, schema] of [
   ["a schema", "open", CLOSED],
 ]) {
   test(`with strictLists, a move is only logged if ${name} may reject putting the record back`, async (t) => {
-    const carol = syncer(hub, "carol", { strictLists: true });
+    const carol = syncer(hub, "carol");
     t.after(() => carol.close());
     const { url, hers, sync } = await share(access, schema);
     hers.value.guests = ["hyperty://example.org/carol"];
@@ -372,13 +372,13 @@ for (const [name, access, schema] of [
 }
 
 test("with strictLists, a rejected move can be resumed", async (t) => {
-  const carol = syncer(hub, "carol", { strictLists: true });
+  const carol = syncer(hub, "carol");
   t.after(() => carol.close());
   const { url, hers, sync } = await share({ version: 2, ...denying("at:/guests", "write", "/board/**") });
   hers.value.guests = ["hyperty://example.org/carol"];
   await sync();
   const object = await carol.subscribe(url);
-  object.on("refused", () => {});
+  object.on("rejected", () => {});
   const todo = object.data.get("board").get("todo");
   object.transact(() => (todo.push([todo.get(0).clone()]), todo.delete(0)));
   await carol.flush();

@@ -23,7 +23,7 @@ async function openOffline(initial) {
   const theirs = await owner.create(unique(), initial, { access: "open", schema });
   await writer.goOnline();
   const ours = await writer.subscribe(theirs.url);
-  ours.on("refused", () => {});
+  ours.on("rejected", () => {});
   await writer.goOffline();
   return [ours, theirs];
 }

@@ -43,7 +43,7 @@ async function overtake(t, storage, options) {
   t.after(() => ann.close());
   await ann.goOnline();
   const hers = await ann.subscribe(url, options);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   await ann.goOffline();
   hers.value.todo[0].tags.push("new");
   his.value.done.push(his.value.todo.pop());
@@ -71,12 +71,12 @@ test("resume opens a closed object, and keeps the edit if that is gone", async (
   assert.deepEqual(await other.ann.rejected(other.url), [other.edit]);
 });
 
-/** Under edition 1, Ann makes `work` offline and is kicked. Bob removes the member `shape`, and lets her in again. */
+/** Ann makes `work` offline and is kicked. Bob removes the member `shape`, and lets her in again. */
 async function workWhileKicked(t, storage, work) {
   const url = unique();
   const initial = { shape: { x: 0 }, tags: [], title: "Plan", notes: { $type: "text", text: "Beam: " } };
   const his = await bob.create(url, initial, { access: "open" });
-  const ann = offlineSyncer(hub, "ann", storage, { edition: 1 });
+  const ann = offlineSyncer(hub, "ann", storage);
   t.after(() => ann.close());
   await ann.goOnline();
   const hers = await ann.subscribe(url);
@@ -116,7 +116,7 @@ test("a report whose other edits were resumed repeats those neither again nor af
   for (let round = 0; round < 2; ++round) await assert.rejects(ann.resume(edit), { code: 404 });
   await ann.flush();
   await ann.close();
-  const again = syncer(hub, "ann", { storage: fileStorage(file), edition: 1 });
+  const again = syncer(hub, "ann", { storage: fileStorage(file) });
   t.after(() => again.close());
   const [left] = await again.rejected();
   assert.deepEqual([left.id, left.writes.map(({ path }) => path)], [edit.id, [["shape", "x"]]]);
@@ -160,7 +160,7 @@ test("two tabs that have queued one edit report it once", async (t) => {
   his.value.done.push(his.value.todo.pop());
   await his.flush();
   for (const [tab, object] of [[two, second], [one, first]]) {
-    object.on("refused", () => {});
+    object.on("rejected", () => {});
     await tab.goOnline();
     for (const edit of object.rejected) await tab.resume(edit);
     await tab.flush();
@@ -185,7 +185,7 @@ for (const holdsFirst of [false, true]) {
     const ann = syncer(hub, "ann");
     t.after(() => ann.close());
     const hers = await ann.subscribe(url);
-    hers.on("refused", () => {});
+    hers.on("rejected", () => {});
     const held = holdsFirst ? [hers.doc] : [];
     const replaced = [];
     for (let index = 0; index < 5; ++index) {
@@ -202,16 +202,16 @@ for (const holdsFirst of [false, true]) {
   });
 }
 
-test("under edition 1, an assignment by index stays one step", async (t) => {
+test("an assignment by index stays one step", async (t) => {
   const url = unique();
   const his = await bob.create(url, { row: ["a", "b", "c"] }, { access: "members" });
   const setRole = (role) => bob.setMember(url, "hyperty://example.org/ann", role);
   await setRole("editor");
-  const ann = offlineSyncer(hub, "ann", undefined, { edition: 1 });
+  const ann = offlineSyncer(hub, "ann");
   t.after(() => ann.close());
   await ann.goOnline();
   const hers = await ann.subscribe(url);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   await ann.goOffline();
   hers.value.row[1] = "hers";
   await setRole("viewer");

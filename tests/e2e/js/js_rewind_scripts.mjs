@@ -64,7 +64,7 @@ async function open(hub, url, storage, { isOnline }) {
   const writer = offlineSyncer(hub, "writer", storage);
   if (isOnline) await writer.goOnline();
   const ours = await writer.subscribe(url);
-  ours.on("refused", () => {});
+  ours.on("rejected", () => {});
   return { writer, ours };
 }
 

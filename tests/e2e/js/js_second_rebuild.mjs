@@ -25,7 +25,7 @@ async function open(t, storage) {
   t.after(() => ann.close());
   await ann.goOnline();
   const hers = await ann.subscribe(url);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   return { url, ann, hers, his };
 }
 
@@ -35,7 +35,7 @@ async function restart(t, { url, ann: earlier }, storage) {
   const ann = offlineSyncer(hub, "ann", storage);
   t.after(() => ann.close());
   const hers = await ann.subscribe(url);
-  hers.on("refused", () => {});
+  hers.on("rejected", () => {});
   return { ann, hers };
 }
 

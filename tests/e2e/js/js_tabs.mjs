@@ -46,7 +46,7 @@ test("a rejected value among overwrites takes no other member along", async () =
 test("an edit is rejected once, its tab is told, and that tab's later edits stay", async () => {
   const { theirs, one, two } = await twoTabs({ label: "old", list: [] });
   const refusals = [];
-  two.object.on("refused", ({ edit }) => refusals.push(edit.writes[0].value));
+  two.object.on("rejected", ({ edit }) => refusals.push(edit.writes[0].value));
   await (two.object.value.label = "too long");
   two.object.value.list.push({ n: 1 });
   await two.save();

@@ -179,8 +179,8 @@ test("the hub accepts the edit of a 0.5 client whose container loses to a remove
   await alice.goOffline();
 });
 
-test("a strict default that was undone and redone keeps its content", async () => {
-  const race = await shared({}, { strictDefaults: true });
+test("a default that was undone and redone keeps its content", async () => {
+  const race = await shared({});
   const first = ({ value }) => ((value.notes = { a: 1, b: "his" }), delete value.notes.b);
   const second = (object) => {
     const history = new UndoHistory(object);
@@ -192,7 +192,7 @@ test("a strict default that was undone and redone keeps its content", async () =
 });
 
 test("other content that was taken for a late default can be resumed", async () => {
-  const race = await shared({}, { strictDefaults: true });
+  const race = await shared({});
   const first = ({ value }) => {
     value.notes = { hint: "his", tags: ["same", "his"], body: new Y.Text("same his") };
     value.notes = { tags: ["same"], body: "same " };
@@ -249,7 +249,7 @@ test("a list that is created again merges with its rival if the move of its reco
 test("a view stays valid and writable during a merge, and never loses its own content", async () => {
   const { theirs, mine } = await shared({});
   const refusals = [];
-  mine.on("refused", (refusal) => refusals.push(refusal));
+  mine.on("rejected", (refusal) => refusals.push(refusal));
   theirs.value.log = ["theirs"];
   mine.value.log = [];
   const { log } = mine.value;

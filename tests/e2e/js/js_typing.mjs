@@ -112,7 +112,7 @@ async function openPage(t, storage) {
   t.after(() => bob.close());
   await bob.goOnline();
   const page = await bob.subscribe(hers.url);
-  page.on("refused", () => {});
+  page.on("rejected", () => {});
   async function setRole(role) {
     const { epoch } = page;
     await ann.setMember(hers.url, BOB, role);

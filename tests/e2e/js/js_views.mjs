@@ -219,7 +219,7 @@ async function rejecting(turns, expected) {
   const { value } = object;
   const { words } = value;
   const reasons = [];
-  object.on("refused", ({ error }) => reasons.push(error.reason));
+  object.on("rejected", ({ error }) => reasons.push(error.reason));
   for (const write of turns) await write(value, object);
   await within(object.flush(), "the answers");
   assert.deepEqual(value, { ...initial, text: "", ...expected });

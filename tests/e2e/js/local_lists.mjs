@@ -1,4 +1,4 @@
-// Lists under `localFirst`: stored, kept, and with the user's own work.
+// Lists on a device: stored, kept, and with the user's own work.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
@@ -19,7 +19,7 @@ const ACCESS = { rules: [{ effect: "allow", actions: ["read", "subscribe", "writ
 const KEEP = { only: ["/title"], keep: true };
 
 function tab(t, database) {
-  const ann = offlineSyncer(hub, "ann", indexedDbStorage(database), { localFirst: true });
+  const ann = offlineSyncer(hub, "ann", indexedDbStorage(database));
   t.after(() => ann.close());
   return ann;
 }
@@ -116,7 +116,7 @@ test("a list that opens again transfers and stores only what has changed", async
     const storage = indexedDbStorage(database);
     const write = storage.write.bind(storage);
     storage.write = (changes) => write(changes).then(() => changes.forEach(({ value }) => (cost.stored += value?.length ?? 0)));
-    const ann = offlineSyncer(hub, "ann", storage, { localFirst: true });
+    const ann = offlineSyncer(hub, "ann", storage);
     t.after(() => ann.close());
     await ann.goOnline();
     ann.socket.on("message", (frame) => (cost.received += frame.byteLength));
@@ -154,7 +154,7 @@ test("a stored deletion blocks its URL until it is sent", async (t) => {
 test("an entry that shows the user's copy returns to the hub's only 2 s after the copy's last change", async (t) => {
   const folder = unique();
   const [roof] = await createAll(folder, [{ title: "Roof" }]);
-  const ann = offlineSyncer(hub, "ann", undefined, { localFirst: true });
+  const ann = offlineSyncer(hub, "ann");
   t.after(() => ann.close());
   await ann.goOnline();
   const copy = await ann.subscribe(roof.url);

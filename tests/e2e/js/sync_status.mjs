@@ -87,10 +87,10 @@ test("the status and the event cover a closed object after a reload", async (t) 
   await bob.setAccess(url, "owner");
 
   const ann = tab(t, database);
-  const events = Promise.all([ann.once("rejected"), ann.once("refused")]);
+  const reported = ann.once("rejected");
   await ann.goOnline();
-  const [event, older] = await within(events, "the events");
-  assert.deepEqual([event.url, event.error.code, [event.edit], older], [url, 403, await ann.rejected(), event]);
+  const event = await within(reported, "the event");
+  assert.deepEqual([event.url, event.error.code, [event.edit]], [url, 403, await ann.rejected()]);
   await ann.shows("0 1");
   assert.ok(ann.labels[0] === null && !ann.labels.includes("0 0"), String(ann.labels));
   await ann.close();

@@ -211,12 +211,12 @@ test("commands list tickets, wait for receipts, and keep what a kick undoes", as
   await isolated.stop();
   const again = await startPeer(t, { data: alice.data, gossip: alice.gossip });
   await until(async () => /1 rejected/.test(await bob.ok(["peers"])), "the kick");
-  assert.equal((await bob.json(["parked", url])).changes[0].new, "a week of work");
+  assert.equal((await bob.json(["rejected", url])).changes[0].new, "a week of work");
   assert.deepEqual(JSON.parse((await run(["export", url], bob.env)).stdout), { title: "Plan", chapter: "a week of work" });
 
   await again.ok(["invite", url, bob.identity, "--role", "writer"]);
   await reaches(bob, url, "", { title: "Plan" });
-  assert.match((await run(["parked", url, "--resume"], bob.env)).stderr, /wrote these edits again/);
+  assert.match((await run(["rejected", url, "--resume"], bob.env)).stderr, /wrote these edits again/);
   await bob.ok(["peers", "--wait", url]);
   assert.equal(await again.json(["get", url, "/chapter"]), "a week of work");
   await again.ok(["kick", url, bob.identity]);

@@ -17,15 +17,15 @@ async function household(t) {
   return { relay, ann, bob, url, code };
 }
 
-function connect(t, peer, options) {
-  const client = syncer(peer, "browser", options);
+function connect(t, peer) {
+  const client = syncer(peer, "browser");
   t.after(() => client.close());
   return client;
 }
 
 test("a writer's album reaches the household, and one kick covers it", async (t) => {
   const { relay, ann, bob, url } = await household(t);
-  const client = connect(t, bob, { edition: 1 });
+  const client = connect(t, bob);
   const album = await client.open(`${url}/summer`, { initial: { photos: {} } });
   album.value.photos.lake = "lake.jpg";
   await client.flush();
@@ -33,6 +33,7 @@ test("a writer's album reaches the household, and one kick covers it", async (t)
   await ann.ok(["execute", COMMANDS, "wait_received", JSON.stringify({ url })]);
   assert.match(await ann.ok(["ls", `${url}/**`]), /home\/summer/);
   await reaches(ann, album.url, "/photos", { lake: "lake.jpg" });
+  assert.throws(() => album.handle("subscribe", () => false), { code: 400, reason: "unsupported" });
   const roles = (await client.members(album.url)).members.map(({ identity, role }) => [identity, role]);
   assert.deepEqual(Object.fromEntries(roles), { [ann.identity]: "owner", [bob.identity]: "writer" });
   assert.equal((await ann.ok(["peers"])).split(`${bob.identity}  writer`).length, 2, "the members are printed once");
@@ -45,13 +46,10 @@ test("a writer's album reaches the household, and one kick covers it", async (t)
   await until(() => album.ended, "the kick");
 });
 
-test("edition 1 does not recover with a removed key", async (t) => {
+test("a removed key does not recover", async (t) => {
   const { ann, bob, url, code } = await household(t);
   assert.equal((await run(["recover", url, "--code", code, "--remove", bob.identity], ann.env)).status, 0);
   await until(async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked", "the removal");
-  await assert.rejects(connect(t, bob, { edition: 1 }).execute(COMMANDS, "recover", { url, code }), { code: 409, reason: "removed_key" });
-  assert.match((await run(["recover", url, "--code", code, "--edition", "1"], bob.env)).stderr, /empty data directory/);
-  const lenient = await run(["recover", url, "--code", code], bob.env);
-  assert.equal(lenient.status, 0, lenient.stderr);
-  assert.match(lenient.stderr, /warning: .* admits it again/);
+  await assert.rejects(connect(t, bob).execute(COMMANDS, "recover", { url, code, strict: false }), { code: 409, reason: "removed_key" });
+  assert.match((await run(["recover", url, "--code", code], bob.env)).stderr, /empty data directory/);
 });

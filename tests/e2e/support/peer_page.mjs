@@ -63,7 +63,7 @@ export class PeerBrowser {
       const [{ openPeer }] = await Promise.all([import("/index.js"), import("/client.js")]);
       const storageErrors = [];
       const peer = await openPeer({ ...options, log: (line) => console.log(line), onStorageError: ({ reason }) => storageErrors.push(reason) });
-      const syncer = new globalThis.syncline.Syncer({ url: peer.url, WebSocket: peer.WebSocket, edition: 1 });
+      const syncer = new globalThis.syncline.Syncer({ url: peer.url, WebSocket: peer.WebSocket });
       const command = (name, parameters) => syncer.execute("peer://local/commands", name, parameters);
       Object.assign(globalThis, { peer, syncer, command, storageErrors });
     }, options);

@@ -60,7 +60,7 @@ test("a rejected edit is undone, and a storage keeps it", async () => {
   const first = connect("alice", { storage });
   const object = await first.open("typed", { initial: { count: 1 }, schema: { properties: { count: { type: "number" } } } });
   object.value.count = "many";
-  await object.once("refused");
+  await object.once("rejected");
   await first.close();
   const again = await connect("alice", { storage }).open("typed");
   expect(again.toJSON()).toEqual({ count: 1 });

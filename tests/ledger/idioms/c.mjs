@@ -1,6 +1,6 @@
 // The ways to write through the C API. Each names a function of syncline.h, and its arguments after the object.
 // The API has no function for `replace`, an OrderedList or a set.
-import { alone, byIndex, dependent, rollingBack, transaction, valueAfter } from "./idiom.mjs";
+import { alone, byIndex, dependent, transaction, valueAfter } from "./idiom.mjs";
 
 const END = -1;
 const json = JSON.stringify;
@@ -21,7 +21,7 @@ export const IDIOMS = {
     "set the board": set(0),
   },
   both: {
-    transact: rollingBack(transaction(({ halves }) => together("transact", ...halves.map(({ idiom, edit }) => idiom(edit))))),
+    transact: transaction(({ halves }) => together("transact", ...halves.map(({ idiom, edit }) => idiom(edit)))),
     "set the common parent": set(),
   },
   "move to the archive": {

@@ -1,5 +1,5 @@
 // The ways to write in C++. Each idiom returns an operation of writer.cpp and its parameters.
-import { alone, byIndex, dependent, fromCopy, only, rollingBack, transaction, valueAfter } from "./idiom.mjs";
+import { alone, byIndex, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
 
 /** The members of the struct Board in writer.cpp. */
 const IN_STRUCT = ["title", "point", "position", "tags", "cells", "labels", "notes", "cards", "rows", "shapes", "extras", "index", "seats", "budget"];
@@ -17,11 +17,11 @@ const retried = (idiom) => alone((edit) => {
   const [op, parameters] = idiom(edit);
   return [op, { ...parameters, retried: true }];
 });
-/** Makes `writes`, which are the results of idioms, in the transaction that `op` names. */
-const inTransaction = (op, writes) => [op, { writes: writes.map(([inner, parameters]) => ({ op: inner, ...parameters })) }];
-const bothIn = (op) => transaction(({ halves }) => inTransaction(op, halves.map(({ idiom, edit }) => idiom(edit))));
-const archiveIn = (op) => dependent(({ path, index, archives }) =>
-  inTransaction(op, [["erase", { path, index }], pushBack({ path: ["archive"], element: archives })]));
+/** Makes `writes`, which are the results of idioms, in a transaction. */
+const inTransaction = (writes) => ["transact", { writes: writes.map(([inner, parameters]) => ({ op: inner, ...parameters })) }];
+const inOneTransaction = transaction(({ halves }) => inTransaction(halves.map(({ idiom, edit }) => idiom(edit))));
+const archive = dependent(({ path, index, archives }) =>
+  inTransaction([["erase", { path, index }], pushBack({ path: ["archive"], element: archives })]));
 
 export const IDIOMS = {
   any: {
@@ -39,14 +39,12 @@ export const IDIOMS = {
     "assign the copy back": fromCopy(only((edit) => isInStruct(edit) && !edit.moves, assign("assign copy", 0))),
   },
   both: {
-    transact: bothIn("transact"),
-    transact_or_roll_back: rollingBack(bothIn("transact_or_roll_back")),
+    transact: inOneTransaction,
     "assign the common parent": assign("assign"),
     "assign the struct": only(({ halves }) => halves.every(({ edit }) => isInStruct(edit)), assign("assign Board", 0)),
   },
   "move to the archive": {
-    transact: archiveIn("transact"),
-    transact_or_roll_back: alone(archiveIn("transact_or_roll_back")),
+    transact: archive,
     "assign the board": assign("assign", 0),
   },
   "set cell": { "index assignment": byIndex(({ path, index, element }) => ["assign", { path: [...path, index], value: element }]) },

@@ -26,8 +26,6 @@ export const byIndex = (idiom) => Object.assign(idiom, { byIndex: true });
 /** Marks an idiom under `both` that writes each half in an idiom of its own. The others assign `after`. */
 export const transaction = (idiom) => Object.assign(dependent(idiom), { isTransaction: true });
 
-/** Marks a transaction that an exception undoes under any edition. */
-export const rollingBack = (idiom) => Object.assign(idiom, { rollsBack: true });
 
 /** Marks an idiom that cannot be a half of a transaction. */
 export const alone = (idiom) => Object.assign(idiom, { alone: true });

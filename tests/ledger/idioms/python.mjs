@@ -1,6 +1,6 @@
 // The ways to write in Python. Each idiom is a statement that writer.py runs. In it, `view` is the
 // node's value, which is `parent[key]`. The other variables are those of the change's plan.
-import { alone, byIndex, copying, dependent, only, rollingBack, transaction } from "./idiom.mjs";
+import { alone, byIndex, copying, dependent, only, transaction } from "./idiom.mjs";
 
 const isNested = ({ path }) => path.length > 1;
 const isInList = ({ path, place }) => typeof path[1] === "number" && path.length === 3 && !place.startsWith("cells");
@@ -24,7 +24,7 @@ export const IDIOMS = {
     "| on the record": only(isInList, python("board[path[0]][path[1]] = parent | {key: next}")),
   },
   both: {
-    transaction: rollingBack(transaction(({ halves }) => ["transaction", { writes: halves.map(({ idiom, edit }) => idiom(edit)[1]) }])),
+    transaction: transaction(({ halves }) => ["transaction", { writes: halves.map(({ idiom, edit }) => idiom(edit)[1]) }]),
     "update the board": (edit) => python("board.update(after)")({ ...edit, path: edit.halves[0].edit.path }),
   },
   "move to the archive": {

@@ -15,7 +15,7 @@ class Device:
         if start["encrypts"]:
             options["data_key"] = "07" * 32
         self.handles, self.list, listed = handles, None, threading.Event()
-        self.syncer = handles.new("new", {**options, "edition": 1}, None)
+        self.syncer = handles.new("new", {**options}, None)
         handles.notices(self.syncer, None, "rejected")  # in place of the log's warnings
 
         def show(_code, state, _handle):

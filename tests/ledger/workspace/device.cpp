@@ -21,7 +21,6 @@ syncline::SyncerOptions options_of(const Value& start) {
   options.data = start["data"].as<std::string>();
   if (start["encrypts"].as<bool>()) options.data_key.assign(32, 7);
   options.load_on_demand = start["load_on_demand"].as<bool>();
-  options.edition = 1;
   return options;
 }
 

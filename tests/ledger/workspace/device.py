@@ -10,7 +10,7 @@ import syncline
 class Device:
     def __init__(self, glob, encrypts, **options):
         self.syncer = syncline.Syncer(
-            edition=1, data_key=bytes(32) if encrypts else None, **options
+            data_key=bytes(32) if encrypts else None, **options
         )
         self.list = self.syncer.watch_list(glob, only=["/title"], keep=True)
 

@@ -36,7 +36,7 @@ class Tab {
       return sockets.at(-1);
     }
     this.storage = storage;
-    this.syncer = new Syncer({ url: hub, identity, storage, edition: 1, WebSocket: Socket });
+    this.syncer = new Syncer({ url: hub, identity, storage, WebSocket: Socket });
   }
 
   async perform(op, { url, token, ...more } = {}) {

@@ -46,13 +46,13 @@ export class JavaScriptWriter {
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
-    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, edition: this.edition, strictLists: this.strictLists, strictDefaults: this.strictDefaults, strictResume: this.strictResume, appVersion: this.appVersion });
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists, appVersion: this.appVersion });
     this.storageErrors = 0;
     if (this.disk.mayBlock) this.#syncer.on("storageError", () => storage.isAlive && this.storageErrors++);
     this.#flush = null;
     this.#endReason = "";
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
-    this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
+    this.object.on("rejected", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
     this.object.on("ended", ({ reason }) => storage.isAlive && (this.#endReason = reason));
     this.#reports.push(...this.object.rejected);
     const others = (this.#others = new AwarenessWatcher(this.object.awareness));

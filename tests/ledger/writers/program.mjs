@@ -96,7 +96,7 @@ class ProgramWriter {
   async open() {
     await this.#process.listening;
     const hub = `ws://127.0.0.1:${this.#process.proxy.address().port}`;
-    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, edition: this.edition, strict_lists: this.strictLists, strict_defaults: this.strictDefaults, strict_resume: this.strictResume, app_version: this.appVersion, is_device: this.isDevice, load_on_demand: this.loadsOnDemand && Boolean(this.file) });
+    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists, app_version: this.appVersion, is_device: this.isDevice, load_on_demand: this.loadsOnDemand && Boolean(this.file) });
     if (!this.isClosed) await this.openCopy();
   }
 

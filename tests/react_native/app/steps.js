@@ -41,7 +41,7 @@ export const photo = () => viewsOf("Image")[0]?.props.source.uri ?? "";
 // ---- A syncer of the test's own
 
 export function start(options) {
-  syncer = new Syncer({ edition: 1, storage: sqliteStorage(openDatabaseSync()), ...options });
+  syncer = new Syncer({ storage: sqliteStorage(openDatabaseSync()), ...options });
   syncer.on("rejected", ({ error }) => reasons.push(error.reason));
 }
 

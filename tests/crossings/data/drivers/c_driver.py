@@ -94,7 +94,7 @@ class Session:
             case "objects" | "flush":
                 return request(self.syncer, op)
             case "reports":
-                return [code_of(one["why"]) for one in self.parked(url)]
+                return [code_of(one["why"]) for one in self.rejected(url)]
             case "read":
                 return read(board, path)
             case "counter read":
@@ -125,7 +125,7 @@ class Session:
                 call(op, self.histories[url])
             case "resume":
                 call("undo_end_step", self.histories[url])
-                for one in self.parked(url):
+                for one in self.rejected(url):
                     call("resume", self.syncer, url, one["id"], None)
             case _:
                 call("undo_end_step", self.histories[url])
@@ -136,8 +136,8 @@ class Session:
         board = self.boards[url] = self.handles.new("subscribe", self.syncer, url, None, None)
         self.histories[url] = self.handles.new("undo_new", board, "", {"capture_timeout": 3_600_000})
 
-    def parked(self, url):
-        return [one for one in call("parked", self.syncer) if one["url"] == url]
+    def rejected(self, url):
+        return [one for one in call("rejected", self.syncer) if one["url"] == url]
 
 
 serve(Session, code_of)

@@ -150,14 +150,13 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
   const auto text = [](const Value& from, std::string_view name) {
     return from.find(name) ? from[name].string() : std::string();
   };
-  syncline::SyncerOptions options{.identity = text(given, "identity"),
-                                  .hub = text(given, "hub"),
-                                  .data = text(given, "data"),
-                                  .listen = text(given, "listen"),
-                                  .strict_lists = given.find("strict_lists") != nullptr,
-                                  .strict_defaults = given.find("strict_defaults") != nullptr,
-                                  .load_on_demand = given.find("load_on_demand") != nullptr,
-                                  .edition = given.find("edition") != nullptr ? 1 : 0};
+  syncline::SyncerOptions options{
+      .identity = text(given, "identity"),
+      .hub = text(given, "hub"),
+      .data = text(given, "data"),
+      .listen = text(given, "listen"),
+      .strict_lists = given.find("strict_lists") == nullptr || given["strict_lists"] == Value(true),
+      .load_on_demand = given.find("load_on_demand") != nullptr};
   token.set(text(given, "token"));
   if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))
@@ -265,8 +264,8 @@ class Session {
     } else if (op == "throw after") {
       throw_after(copies_.at(url).object, request["value"]);
     } else if (op == "resume") {
-      for (const syncline::Parked& parked : syncer_.parked())
-        if (parked.url == url) syncer_.resume(parked).get();
+      for (const syncline::RejectedEdit& edit : syncer_.rejected())
+        if (edit.url == url) syncer_.resume(edit).get();
     } else {
       kWrites.at(op)({node(request), request["value"]});
     }
@@ -274,8 +273,8 @@ class Session {
 
   Value reports(const std::string& url) const {
     Value::Array codes;
-    for (const syncline::Parked& parked : syncer_.parked())
-      if (parked.url == url) codes.emplace_back(code_of(parked.why));
+    for (const syncline::RejectedEdit& edit : syncer_.rejected())
+      if (edit.url == url) codes.emplace_back(code_of(edit.why));
     return codes;
   }
 

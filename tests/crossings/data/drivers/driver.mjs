@@ -95,11 +95,11 @@ class Session {
   #warnings = [];
   #connectionError = "";
 
-  constructor({ hub, identity, data, storage = "fileStorage", token, edition, strict_lists: strictLists, strict_defaults: strictDefaults }) {
+  constructor({ hub, identity, data, storage = "fileStorage", token, strict_lists: strictLists }) {
     console.warn = (...words) => this.#warnings.push(words.join(" "));
     this.token = token;
     this.storage = data && STORAGES[storage](data);
-    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, edition, strictLists, strictDefaults, WebSocket });
+    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, strictLists, WebSocket });
     this.syncer.on("state", ({ state, error }) => state === "connecting" || (this.#connectionError = error ? codeOf(error) : ""));
   }
 

@@ -141,7 +141,7 @@ class Session:
             case "objects" | "flush" | "wipe":
                 return getattr(self.syncer, op)()
             case "reports":
-                return [code_of(parked.why) for parked in self.parked(url)]
+                return [code_of(edit.why) for edit in self.rejected(url)]
             case _ if op in READS:
                 return READS[op](Target(self.boards[url], path, value))
             case "create":
@@ -173,8 +173,8 @@ class Session:
         self.boards[url] = board
         self.histories[url] = syncline.UndoHistory(board, capture_timeout=3600)
 
-    def parked(self, url: str) -> list[syncline.Parked]:
-        return [parked for parked in self.syncer.parked() if parked.url == url]
+    def rejected(self, url: str) -> list[syncline.RejectedEdit]:
+        return [edit for edit in self.syncer.rejected() if edit.url == url]
 
     def write(self, op: str, url: str, path: list[Any], value: Any) -> None:
         self.histories[url].end_step()
@@ -186,8 +186,8 @@ class Session:
                     WRITES[one["op"]](Target(self.boards[url], one["path"], one["value"]))
                 raise InterruptedError
         elif op == "resume":
-            for parked in self.parked(url):
-                self.syncer.resume(parked)
+            for edit in self.rejected(url):
+                self.syncer.resume(edit)
         else:
             WRITES[op](Target(self.boards[url], path, value))
 

@@ -58,7 +58,7 @@ const waitingEdits = (loadClient) => async (site) => {
   const plan = await bob.subscribe("acme/plan");
   const [reasons, rejected] = [[], []];
   bob.on("throttled", ({ reason }) => reasons.push(reason));
-  plan.on("refused", (error) => rejected.push(error));
+  plan.on("rejected", (error) => rejected.push(error));
   await fill(site);
   for (const card of ["b", "c"]) {
     plan.value.cards.push(card);
@@ -154,7 +154,7 @@ const TESTS = {
   ...(!skip && { "so do those of a released client": waitingEdits(releasedClient) }),
 
   async "an offline creation and its file wait for a larger plan"(site) {
-    const bob = site.connect("bob", { edition: 1, storage: memoryStorage() });
+    const bob = site.connect("bob", { storage: memoryStorage() });
     await fill(site);
     await bob.setOnline(true);
     await bob.setOnline(false);

@@ -5,7 +5,7 @@ import { ref } from "vue";
 import draggable from "vuedraggable";
 import Cards from "./GuideCards.vue";
 
-const syncer = new Syncer({ url: new URLSearchParams(location.search).get("hub"), edition: 1 });
+const syncer = new Syncer({ url: new URLSearchParams(location.search).get("hub") });
 const { value: board } = useObject(syncer, "cards");
 const failure = ref("");
 const assign = (tags) => {

@@ -1,11 +1,10 @@
-// The feature "editions": clients with and without edition 1 share the object, and leave it by `unsubscribe` or `forget`.
+// The feature "leaving": clients leave the object by `unsubscribe` or `forget`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { countTokens } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { clock } from "./world/clock.mjs";
 
-/** Without an edition, a program's `unsubscribe` deletes its copy. */
-export const keepsCopy = (writer) => writer.disk || (writer.file && writer.edition === 1);
+export const keepsCopy = (writer) => writer.disk || writer.file;
 
 /** Awaits `call`, and repeats `step` meanwhile. A program answers no other request until then. */
 async function finish(run, writer, call, step) {

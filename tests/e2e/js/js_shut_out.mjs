@@ -1,4 +1,4 @@
-// Access with and without edition 1: a stored edit whose user may no longer open the object, and join requests.
+// Users who are shut out: a stored edit whose user may no longer open the object, and join requests.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
@@ -45,7 +45,7 @@ for (const [reason, end] of Object.entries(ENDS)) {
     const { url, start } = await editOffline(t);
     await end(url);
     for (let run = 0; run < 2; ++run) {
-      const bob = await start({ edition: 1 });
+      const bob = await start();
       await Promise.all([bob.flush(), bob.goOnline(WITHOUT_FLUSH)]);
       const edits = await bob.rejected();
       assert.deepEqual(
@@ -60,13 +60,13 @@ for (const [reason, end] of Object.entries(ENDS)) {
 test("a member who is added again sends the edit only by resuming it", async (t) => {
   const { url, start } = await editOffline(t);
   await ENDS.denied(url);
-  let bob = await start({ edition: 1 });
+  let bob = await start();
   const reported = (await bob.subscribe(url)).once("rejected");
   await bob.goOnline(WITHOUT_FLUSH);
   assert.equal((await reported).error.code, 403);
 
   await owner.setMember(url, BOB, "editor");
-  bob = await start({ edition: 1 });
+  bob = await start();
   const plan = await bob.subscribe(url);
   await Promise.all([plan.flush(), bob.goOnline(WITHOUT_FLUSH)]);
   assert.deepEqual([plan.toJSON().steps, await owner.read(url, "/steps")], [["saw"], ["saw"]]);
@@ -76,41 +76,26 @@ test("a member who is added again sends the edit only by resuming it", async (t)
   await bob.signOut();
 });
 
-test("without an edition, the edit stays unsent, and flush fails until the right returns", async (t) => {
-  const { url, start } = await editOffline(t);
-  await ENDS.denied(url);
-  const bob = await start();
-  await bob.goOnline(WITHOUT_FLUSH);
-  await assert.rejects(bob.flush(), { code: 403 });
-  assert.deepEqual(await bob.rejected(), []);
-  await owner.setMember(url, BOB, "editor");
-  await bob.flush();
-  assert.deepEqual(await owner.read(url, "/steps"), ["saw", "paint"]);
-});
-
 test("an outdated program leaves its edit to the upgraded one", async (t) => {
   const { url, start } = await editOffline(t);
   await owner.setSchema(url, {}, { minAppVersion: 2 });
-  let bob = await start({ edition: 1, appVersion: 1 });
+  let bob = await start({ appVersion: 1 });
   await bob.goOnline(WITHOUT_FLUSH);
   await assert.rejects(bob.flush(), { reason: "upgrade_required" });
-  bob = await start({ edition: 1, appVersion: 2 });
+  bob = await start({ appVersion: 2 });
   await Promise.all([bob.flush(), bob.goOnline(WITHOUT_FLUSH)]);
   assert.deepEqual(await owner.read(url, "/steps"), ["saw", "paint"]);
 });
 
-test("a handler of join requests that returns false denies one only under edition 1", async (t) => {
+test("a handler of join requests denies one by returning false", async (t) => {
   const bob = syncer(hub, "bob");
   t.after(() => bob.close());
-  for (const [edition, result, expected] of [[1, false, 403], [1, true, "admitted"], [1, undefined, "admitted"], [0, false, "admitted"]]) {
-    const ann = offlineSyncer(hub, "ann", undefined, { edition });
-    t.after(() => ann.close());
-    await ann.goOnline();
-    const plan = await ann.create(unique(), {}, { access: "private" });
+  for (const [result, expected] of [[false, 403], [true, "admitted"], [undefined, "admitted"]]) {
+    const plan = await owner.create(unique(), {}, { access: "private" });
     plan.handle("subscribe", async () => result);
     plan.handle("execute:isDone", () => false);
-    await ann.ping();
-    assert.equal(await bob.subscribe(plan.url).then(() => "admitted", ({ code }) => code), expected, `${result} under edition ${edition}`);
-    assert.equal(await ann.execute(plan.url, "isDone"), false);
+    await owner.ping();
+    assert.equal(await bob.subscribe(plan.url).then(() => "admitted", ({ code }) => code), expected, String(result));
+    assert.equal(await owner.execute(plan.url, "isDone"), false);
   }
 });
