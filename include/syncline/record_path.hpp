@@ -15,8 +15,7 @@ struct RecordPath {
   Path path;
 };
 
-/// Returns the innermost list element with a key that a change of a RejectedEdit edit concerns, if
-/// any.
+/// Returns the innermost list element with a key that a change of a RejectedEdit concerns, if any.
 std::optional<RecordPath> record_of(const Change& change);
 
 }  // namespace syncline

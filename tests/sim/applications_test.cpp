@@ -193,8 +193,8 @@ class Studio : SimulatedHubs {
 
   static Value shown(const sync::WatchedList& list) {
     Value::Array all{list.result().more, list.result().total.value_or(0)};
-    for (const auto& [url, about, value, error] : list.result().entries)
-      all.push_back(Value::array({url, about, value, error.has_value()}));
+    for (const ListEntry& entry : list.result().entries)
+      all.push_back(Value::array({entry.url, entry.about, entry.value, entry.error.has_value()}));
     return all;
   }
 

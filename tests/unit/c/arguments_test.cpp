@@ -106,10 +106,8 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(transact, "hr.", board, +[](void*) { return 0; }, nullptr);
   SPOIL(observe, "hrrr", board, "", callback, &listener);
   SPOIL(rejected, "h", ann);
-  SPOIL(parked, "h", ann);
   SPOIL(resume, "hr..", ann, kUrl, 1U, nullptr);
   SPOIL(discard, "hr..", ann, kUrl, 1U, nullptr);
-  SPOIL(drop, "hr..", ann, kUrl, 1U, nullptr);
   SPOIL(presence, "hr", ann, kUrl);
   SPOIL(set_presence, "hrj", ann, kUrl, "{}");
   SPOIL(send_event, "hrrj.", ann, kUrl, "ping", "1", nullptr);

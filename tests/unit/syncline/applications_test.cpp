@@ -145,7 +145,7 @@ TEST(LiveLists, AHostingSyncerAnswersQueries) {
                          .get());
   const auto titles = [](const std::vector<ListEntry>& entries) {
     std::string all;
-    for (const auto& [url, about, value, error] : entries) all += value["title"].string() + ";";
+    for (const ListEntry& entry : entries) all += entry.value["title"].string() + ";";
     return all;
   };
   const LiveList list =

@@ -1,5 +1,5 @@
 // Undoes the writes of a `transact` whose body throws. Until then it only notes where they begin.
-// docs/internals/decisions/0154-editions.md has the rules.
+// docs/internals/decisions/0154-one-behaviour.md has the rules.
 import * as Y from "yjs";
 import { CutCharacters } from "../document/cut_characters.js";
 import { Draft, parentOf } from "./draft.js";
