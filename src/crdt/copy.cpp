@@ -57,8 +57,7 @@ void Engine::copy_from(const Engine& other) {
   root_names_ = KeyTable(other.root_names_);
   keys_ = KeyTable(other.keys_);
   subdocs_ = other.subdocs_;
-  pending_ = other.pending_;
-  pending_deletes_ = other.pending_deletes_;
+  copy_pending(other);
   crossed = other.crossed;
   change([this](RunningTransaction& transaction) { release_kept_content(*this, transaction); });
 }

@@ -227,6 +227,10 @@ class Engine {
   /// See Doc::bytes.
   std::size_t bytes() const;
   bool has_pending() const { return has_pending_structs() || has_pending_deletes(); }
+  void copy_pending(const Engine& other) {
+    pending_ = other.pending_;
+    pending_deletes_ = other.pending_deletes_;
+  }
   bool has_pending_structs() const { return pending_.made() && !pending_->structs.empty(); }
   bool has_pending_deletes() const { return pending_deletes_.made() && !pending_deletes_->empty(); }
 

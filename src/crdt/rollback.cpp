@@ -53,6 +53,7 @@ std::unique_ptr<Doc> Rollback::earlier_copy() const {
   for (const auto& [id, value] : overwritten_) restore(state, id, value);
   engine.apply(std::move(state), {}, Relay::kNo);
   if (engine_of(doc_).undo_managers > 0) carry_kept_content({doc_, *copy});
+  engine.copy_pending(engine_of(doc_));
   engine.options = doc_.options();
   engine.set_client(doc_.client());
   return copy;

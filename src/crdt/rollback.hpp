@@ -21,7 +21,7 @@ class Rollback {
   Rollback& operator=(const Rollback&) = delete;
 
   /// Returns the copy, or null if the transaction has changed nothing. It has the same client ID
-  /// and all that undo needs, but no pending updates. Takes as long as loading the document.
+  /// its pending updates, and all that undo needs. Takes as long as loading the document.
   std::unique_ptr<Doc> earlier_copy() const;
   /// Ends the transaction. Throws the first exception of its callbacks.
   void close();

@@ -123,7 +123,10 @@ void Fetcher::check(const ObjectId& id) {
       links_.send(*fetch.source, Ask{id});
     }
   } else {
-    if (is_usable(object) && !settings_.incomplete.contains(fetch.url)) wait = tuning::kFetchQuiet;
+    // A Reception gets only the control entries. The content follows on the next connection.
+    if (is_usable(object) && !object->ledger().frontier().empty() &&
+        !settings_.incomplete.contains(fetch.url))
+      wait = tuning::kFetchQuiet;
     for (const auto& [neighbour, call] : fetch.unanswered) awaited.insert(neighbour);
   }
   fetch.received.clear();

@@ -41,7 +41,7 @@ function comparable({ content, reports }) {
 }
 
 const hub = await startHub();
-const owner = syncer(hub, "owner");
+const owner = syncer(hub, "owner", { strictLists: false });
 const python = startPython(hub);
 test.after(async () => {
   python.stop();

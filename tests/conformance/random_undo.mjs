@@ -27,7 +27,7 @@ const id = (number) => `n${number}`;
 const caughtUp = (object) => object.update("/nothing", () => undefined);
 
 function javascriptWriter(address) {
-  const writer = new Syncer({ url: address, identity: WRITER, WebSocket });
+  const writer = new Syncer({ url: address, identity: WRITER, WebSocket, strictLists: false });
   const write = ({ value: board, data }, [operation, pointer, value]) => {
     const [, list, index, key] = pointer.split("/");
     if (operation === "move") board[value].push(...board[list].splice(Number(index), 1));
@@ -133,7 +133,7 @@ class Script {
 }
 
 const hub = await startHub();
-const owner = syncer(hub, "owner");
+const owner = syncer(hub, "owner", { strictLists: false });
 test.after(async () => {
   await owner.close();
   await hub.stop();

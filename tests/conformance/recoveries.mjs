@@ -11,7 +11,7 @@ import { exampleOf } from "./recovery_example.mjs";
 const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 const { cases } = JSON.parse(read("recoveries.json"));
 const hub = await startHub({ data: temporaryDirectory() });
-const owner = syncer(hub, "owner");
+const owner = syncer(hub, "owner", { strictLists: false });
 const python = startPython(hub);
 test.after(async () => {
   python.stop();

@@ -189,13 +189,13 @@ export const CASES = {
   "formats in a removed text are kept as a report": { ours: [["type", "/rich", BOLD]], theirs: [["remove", "/rich"]], records: [null], error: "not_found" },
   "typing in a record's removed XML is kept as a report": { ours: [["type in XML", "/todo/0/body", [{ insert: "a " }]]], theirs: [["remove", "/todo/0/body"]], records: [["a", "body", 0, 0]], error: "not_found" },
   "typing does not enter another text with the name": {
-    ours: [["type", "/plain", [{ insert: "do " }]]], theirs: [["remove", "/plain"], ["set", "/plain", text("new")]], records: [null], error: "text_changed",
+    ours: [["type", "/plain", [{ insert: "do " }]]], theirs: [["remove", "/plain"], ["set", "/plain", text("new")]], records: [null], error: ["not_found", "text_changed"],
   },
-  "an insertion enters another list with the name": {
-    ours: [["push", "/words", "z"]], theirs: [["remove", "/words"], ["set", "/words", ["w"]]], records: [null], then: [["push", "/words", "z"]],
+  "an insertion does not enter another list with the name": {
+    ours: [["push", "/words", "z"]], theirs: [["remove", "/words"], ["set", "/words", ["w"]]], records: [null], error: "not_found",
   },
   "an edit of a removed list blocks none of its records": {
-    ours: [["remove", "/todo/2"], TICK], theirs: [["remove", "/todo"]], later: [["set", "/todo", []]], then: [["push", "/todo", card("a")], TICK],
+    ours: [["remove", "/todo/2"], TICK], theirs: [["remove", "/todo"]], error: "not_found", then: [["set", "/todo", [card("a")]], TICK],
   },
   "a write is reported once if its edit is also denied": {
     ours: [["push", "/todo/0/tags", "t"], ["set", "/locked", 1]], whole: true, theirs: [MOVE], deny: "/locked", records: [["a", "tags"], null], then: [["push", "/done/0/tags", "t"], ["set", "/locked", 1]],

@@ -28,7 +28,7 @@ def operate(board, operation, pointer, value=None):
         del parent[key]
 
 
-with syncline.Syncer(hub=sys.argv[1], identity=sys.argv[2]) as syncer:
+with syncline.Syncer(hub=sys.argv[1], identity=sys.argv[2], strict_lists=False) as syncer:
     syncer.on_rejected(lambda *_: None)
     boards = {}
     for line in sys.stdin:

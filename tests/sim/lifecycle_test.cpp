@@ -19,8 +19,9 @@ class LifecycleTest : public OfflineTest {
   }
   /// Deletes the board and makes another.
   void replace(Machine& by) {
-    by->syncer->remove(kBoard, ignore);
-    wait();
+    bool is_answered = false;
+    by->syncer->remove(kBoard, [&](const Result<void>&) { is_answered = true; });
+    ASSERT_TRUE(until([&] { return is_answered; }));
     by->create({{"title", "second"}});
     wait();
   }

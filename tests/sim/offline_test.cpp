@@ -596,7 +596,7 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMa
   ASSERT_TRUE(until([&] { return settled(bob); }));
   Machine& alice = cut_off(kAlice);
   (*alice->board)["secret"].remove();
-  (*alice->board)["steps"][0] = "BUY";
+  (*alice->board)["steps"].push_back("paint");
   bool deleted = false;
   bob->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
@@ -610,7 +610,7 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMa
     alice->syncer->resume(kBoard, parked.id,
                           [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
   ASSERT_TRUE(until([&] { return settled(alice) && alice->syncer->rejected().empty(); }));
-  EXPECT_EQ(alice->board->get(), Value::object({{"steps", Value::array({"BUY", "saw"})}}));
+  EXPECT_EQ(alice->board->get(), Value::object({{"steps", Value::array({"buy", "saw", "paint"})}}));
 }
 
 TEST_F(OfflineTest, LeavingEndsWithTheConnection) {

@@ -126,7 +126,8 @@ void Visitor::take(const Object& object, std::uint64_t endings) {
 
 void Visitor::unsubscribe() {
   calls_.make<void>(
-      "unsubscribe " + url_, {Code::kNotFound}, [&](auto done) { syncer_.unsubscribe(url_, done); },
+      "unsubscribe " + url_, {Code::kNotFound, Code::kGone},
+      [&](auto done) { syncer_.unsubscribe(url_, done); },
       [this, copy = copy_, subscribes = subscribes_](const Result<void>&) {
         // A later subscribe may have kept the copy.
         if (!copy || subscribes != subscribes_) return;
@@ -135,22 +136,22 @@ void Visitor::unsubscribe() {
 }
 
 void Visitor::remove() {
-  const bool followed = follows();
-  const auto forgotten = std::make_shared<bool>();
+  ++removals_;
   calls_.make<void>(
       "delete " + url_, kOwnersRefusals, [&](auto done) { syncer_.remove(url_, done); },
-      [forgotten, check = promises(&State::deleted)](const Result<void>& done) {
-        if (!*forgotten) check(done);
+      [this, check = promises(&State::deleted)](const Result<void>& done) {
+        --removals_;
+        // A data file stores the deletion, or cancels a creation, with all that was written.
+        if (!options_.keeps) return check(done);
+        if (done.ok()) written_.clear();
       });
-  // What no hub has confirmed may end at once, here alone, with all that was written to it.
-  *forgotten = options_.keeps && followed && !follows();
-  if (*forgotten) written_.clear();
 }
 
 void Visitor::on_ended(const Error& why) {
   node_.world().trace([&] { return node_.name() + ": ended: " + why.message(); });
   ended_ = true;
   ++endings_;
+  if (options_.keeps && removals_ > 0 && why.code() == Code::kGone) written_.clear();
   if (why.code() == Code::kDenied) check_refusal(0, why);
 }
 

@@ -85,6 +85,8 @@ class Visitor {
   std::optional<DataObject> copy_;
   bool ended_ = false;
   std::uint64_t endings_ = 0;
+  /// The calls of remove() that have no answer yet.
+  int removals_ = 0;
   std::uint64_t subscribes_ = 0;
   Handle watching_;
   std::vector<Handle> handles_;

@@ -24,12 +24,13 @@ def url() -> str:
 
 
 @pytest.fixture
-def connect(hub):
-    """Returns a function that makes a syncer for a user's name."""
+def connect(hub, request):
+    """Returns a function that makes a syncer for a user's name, with the module's OPTIONS."""
     made = []
+    defaults = {"hub": hub.url, **getattr(request.module, "OPTIONS", {})}
 
     def make(name, **options):
-        made.append(syncline.Syncer(**{"hub": hub.url, "identity": identity(name), **options}))
+        made.append(syncline.Syncer(**{**defaults, "identity": identity(name), **options}))
         return made[-1]
 
     yield make

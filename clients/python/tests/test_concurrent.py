@@ -5,6 +5,8 @@ from support import absent_hub, raises
 
 import syncline
 
+OPTIONS = {"strict_lists": False}
+
 
 def cards(*names):
     return [{"title": name, "tags": []} for name in names]

@@ -8,6 +8,8 @@ from support import absent_hub, local
 
 import syncline
 
+OPTIONS = {"strict_lists": False}
+
 
 @pytest.fixture
 def copied(monkeypatch):

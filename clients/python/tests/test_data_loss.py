@@ -73,7 +73,7 @@ def test_a_restored_data_file_repeats_no_edit(site):
         site.expect(hub, "in the backup", "after the restore", "Bob's")
 
 
-def test_unsubscribing_replaces_a_damaged_copy(site, caplog):
+def test_forgetting_replaces_a_damaged_copy(site, caplog):
     site.note_offline("bob", "Bob's")
     with contextlib.closing(sqlite3.connect(site.file("ann"))) as database:
         database.executescript("UPDATE log SET bytes = x'00'; UPDATE snapshot SET bytes = x'00'")
@@ -81,7 +81,7 @@ def test_unsubscribing_replaces_a_damaged_copy(site, caplog):
         with site.start("ann", hub.url) as ann:
             with raises(syncline.Error, "storage"):
                 ann.subscribe(URL)
-            ann.unsubscribe(URL)
+            ann.forget(URL)
         assert "damaged" in caplog.text
         site.sync(hub, "ann")
         site.note_offline("ann", "Ann's")
@@ -116,7 +116,7 @@ def test_a_lost_object_waits_until_its_owner_publishes_it(site):
                     user.sign_out()
                 if board.owner == identity(name):
                     content, schema = board.to_py(), board.schema
-                    user.unsubscribe(URL)
+                    user.unsubscribe(URL, keep=False)
                     user.create(URL, content, access="members", schema=schema)
                     user.set_member(URL, identity("bob"), "editor")
         site.expect(hub, "ann")

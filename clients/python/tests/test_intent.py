@@ -8,6 +8,7 @@ from support import absent_hub, identity, local, raises
 import syncline
 from syncline import Counter, OrderedList, SharedSet, Tree, UndoHistory
 
+OPTIONS = {"strict_lists": False}
 ADDITIONS = {
     "Counter": lambda board, n: Counter(board, "all").add(n),
     "SharedSet": lambda board, n: SharedSet(board, "all").add(n),
@@ -258,7 +259,9 @@ def test_a_denied_edit_is_resumed_without_an_outdated_move(connect, ann, url, tm
         bob.subscribe(url)
     with (
         absent_hub() as away,
-        syncline.Syncer(hub=away, identity=identity("bob"), data=tmp_path / "bob") as bob,
+        syncline.Syncer(
+            hub=away, identity=identity("bob"), data=tmp_path / "bob", **OPTIONS
+        ) as bob,
     ):
         his = bob.subscribe(url)
         his["title"] = "new"
@@ -294,10 +297,6 @@ def test_two_users_who_paste_a_template_under_one_id_keep_their_work(pair):
         assert sorted(pasted["tags"]) == ["new", "ours", "theirs"]
 
 
-def test_save_without_data_warns_once_and_a_peer_command_needs_a_peer(ann, caplog):
-    ann.save()
-    ann.save()
+def test_a_peer_command_needs_a_peer(ann):
     with raises(syncline.Error, "not_found", match="needs a peer"):
         ann.peer.status()
-    ann.close()
-    assert caplog.text.count("save() stores nothing") == 1

@@ -9,6 +9,7 @@ from support import identity, raises
 import syncline
 from syncline import Counter, Tree, UndoHistory
 
+OPTIONS = {"strict_lists": False}
 TREES = Path(__file__).parents[3] / "tests/conformance/trees.json"
 NOTES = {"$type": "text", "delta": [{"insert": "see", "attributes": {"link": "here"}}]}
 

@@ -8,6 +8,7 @@ from support import PATIENCE, Inbox, absent_hub, identity, raises
 
 import syncline
 
+OPTIONS = {"strict_lists": False}
 FIRST = {"properties": {"name": {"type": "string"}, "title": False}}
 SECOND = {"properties": {"title": {"type": "string"}, "name": False}}
 RENAME = [{"op": "move", "from": "/name", "pointer": "/title"}]

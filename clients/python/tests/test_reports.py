@@ -9,6 +9,7 @@ from support import absent_hub
 
 import syncline
 
+OPTIONS = {"strict_lists": False}
 ACCESS = {
     "version": 2,
     "rules": [

@@ -9,6 +9,7 @@ from support import absent_hub, identity, raises
 
 import syncline
 
+OPTIONS = {"strict_lists": False}
 INITIAL = {
     "todo": [{"id": n, "title": f"card {n}", "parts": [{"id": 10 + n}]} for n in (1, 2, 3)],
     "done": [{"id": 4, "title": "card 4", "parts": []}],
@@ -212,7 +213,7 @@ def test_a_rejected_move_can_be_resumed(connect, ann, url, tmp_path):
         bob.subscribe(url)
     with (
         absent_hub() as away,
-        syncline.Syncer(hub=away, identity=identity("bob"), data=data) as bob,
+        syncline.Syncer(hub=away, identity=identity("bob"), data=data, **OPTIONS) as bob,
     ):
         moved = run("todo.append(todo.pop(0))", bob.subscribe(url), True).to_py()
     ann.set_access(url, "owner")

@@ -5,7 +5,6 @@ import hashlib
 import hmac
 import http.server
 import json
-import logging
 import os
 import pathlib
 import re
@@ -81,14 +80,6 @@ def test_a_copy_outlives_the_backends_denial(backend, url):
         ann.flush()
     with syncline.Syncer(hub=backend.hub.url, token=token_of("ann")) as desk:
         assert desk.subscribe(url)["status"] == "done"
-
-
-def test_without_an_edition_that_denial_ends_it(backend, url):
-    with syncline.Syncer(hub=backend.hub.url, token=token_of("ann")) as ann:
-        report = ann.create(url, {"status": "draft"})
-        backend.role = "none"
-        wait_until(lambda: report.ended)
-        assert (report.ended.code, report.ended.reason) == (403, "denied")
 
 
 def test_removing_an_object_that_was_opened_offline(connect, url, tmp_path):

@@ -426,7 +426,7 @@ def test_sign_out_keeps_the_edits_of_an_object_that_was_closed_offline(connect, 
         ann.flush()
     with connect("ann", hub="ws://127.0.0.1:1", data=tmp_path / "ann.db") as ann:
         ann.subscribe(url)["n"] = 1
-        ann.unsubscribe(url)
+        ann.unsubscribe(url, keep=False)
     ann = connect("ann", data=tmp_path / "ann.db")
     with raises(syncline.ConflictError, "rejected_edits"):
         ann.sign_out()

@@ -6,6 +6,8 @@ from support import absent_hub
 import syncline
 from syncline import UndoHistory
 
+OPTIONS = {"strict_lists": False}
+
 
 def cards(*ids):
     return [{"id": each, "votes": 0} for each in ids]

@@ -127,7 +127,7 @@ def test_a_write_that_peers_cannot_merge_warns_once(url, write, count):
     program = f"""
         import logging, syncline
         logging.basicConfig()
-        with syncline.Syncer(peer=syncline.PeerOptions()) as peer:
+        with syncline.Syncer(peer=syncline.PeerOptions(), strict_lists=False) as peer:
             board = peer.create("{url}", dict(position=[0, 0, 0], cards=[dict(id=1), dict(id=2)]))
             for n in 3, 4:
                 {write}

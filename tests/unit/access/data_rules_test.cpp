@@ -173,8 +173,7 @@ TEST(DataRules, ADeniedMemberGetsAWarningWithoutVersionTwo) {
   EXPECT_EQ(warnings("/expenses/*/approved", 1), 1U);
   EXPECT_EQ(warnings("/**/approved", 1), 1U);
   EXPECT_EQ(warnings("/expenses/*/approved", 2), 0U);
-  EXPECT_EQ(warnings("/title", 1), 0U);
-  EXPECT_EQ(warnings("/title/**", 1), 0U);
+  EXPECT_EQ(warnings("/title", 1), 1U);
 }
 
 }  // namespace

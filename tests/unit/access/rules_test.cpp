@@ -27,7 +27,7 @@ TEST(Rules, PresetsAreNames) {
 }
 
 TEST(Rules, ReadTheExampleOfTheSpecification) {
-  const Value json = Value::parse(R"({"combine": "deny-overrides", "rules": [
+  const Value json = Value::parse(R"({"version": 2, "combine": "deny-overrides", "rules": [
       {"effect": "allow", "actions": ["read", "subscribe"], "who": ["*"]},
       {"effect": "allow", "actions": ["write"], "who": ["owner"]},
       {"effect": "allow", "actions": ["add"], "who": ["subscriber"], "path": ["/messages/*"]},

@@ -138,7 +138,7 @@ TEST(PathVerdict, DenialsNarrow) {
 }
 
 TEST(PathVerdict, AHubsRulesOnlyNarrow) {
-  const Policy hub = Policy::parse(Value::parse(R"({"access": {"rules": [
+  const Policy hub = Policy::parse(Value::parse(R"({"access": {"version": 1, "rules": [
       {"effect": "deny", "actions": "write", "who": "hyperty://example.org/bob", "path": "/sealed"},
       {"effect": "deny", "actions": ["delete"], "who": "hyperty://example.org/bob"},
       {"effect": "allow", "actions": ["administer"], "who": "*"}]}})"))

@@ -86,7 +86,7 @@ TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
                 "unknown argument \"?\": " + at->str(1) + " takes " +
                     (expected.empty() ? "none" : expected));
   }
-  EXPECT_EQ(count, 66U);
+  EXPECT_EQ(count, 64U);
 }
 
 TEST_F(CApi, AnUploadCanBeCancelled) {
@@ -188,7 +188,10 @@ TEST_F(CApi, ANewObjectTakesMembers) {
 TEST_F(CApi, TheLogReachesItsSink) {
   Recorder& log = recorder();
   ok(syncline_set_log_sink, &log.callback);
-  ok(syncline_save, ann, nullptr);
+  // Bob has not polled yet, so he writes. Nobody listens to the rejection.
+  asks(0, ann, nullptr, "set_access", {{"url", kUrl}, {"access", "owner"}});
+  ok(syncline_set, copy, "/title", "1");
+  ok(syncline_flush, bob, nullptr);
   ok(syncline_set_log_sink, nullptr);
   EXPECT_EQ(log.last["level"], "warning");
   EXPECT_EQ(log.drops, 1);

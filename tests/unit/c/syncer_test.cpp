@@ -89,7 +89,6 @@ TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
   syncline_release(board);
   ok(syncline_open, ann, url, R"({"first": {"text": "a"}})", rules, nullptr, &board);
   start_bob({{"data", file}}, url);
-  const Recorder& refused = on(bob, nullptr, "rejected");
   const Recorder& rejected = on(bob, nullptr, "rejected");
   const auto rejected_id = [&] {
     ok(syncline_flush, bob, nullptr);
@@ -99,10 +98,10 @@ TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
     return parked.at("id").get<std::uint64_t>();
   };
   ok(syncline_set, copy, "/first/text", R"("b")");
-  EXPECT_EQ(next(refused)["error"]["code"], 403);
+  EXPECT_EQ(next(rejected)["error"]["code"], 403);
   ok(syncline_resume, bob, url, rejected_id(), nullptr);
   ok(syncline_discard, bob, url, rejected_id(), nullptr);
-  EXPECT_EQ(refused.calls, 2);
+  EXPECT_EQ(rejected.calls, 2);
   EXPECT_EQ(ok(syncline_rejected, bob), Json::array());
 
   ok(syncline_set, copy, "/first/text", R"("b")");

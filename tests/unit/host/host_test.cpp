@@ -468,7 +468,7 @@ TEST_F(HostTest, ShutsDownInOrder) {
   const DataObject mine = create(*alice, Value::object());
   test::RawClient bob(executor_, connector_, kBob);
   mine["n"] = 1;
-  executor_.run_one();  // The room has it, the store not yet.
+  for (int turn = 0; turn < 2; ++turn) executor_.run_one();  // The room has it, the store not yet.
   bool down = false;
   host_.shutdown([&] { down = true; });
   settle();

@@ -327,14 +327,14 @@ TEST(LiveText, NeverCutsASurrogatePair) {
   EXPECT_EQ(text.string(), "\xef\xbf\xbd");
 }
 
-TEST(Transaction, LetsStandWhatWasDoneBeforeAnException) {
+TEST(Transaction, AnExceptionUndoesItWithoutASyncerToo) {
   const DataObject object = board();
   EXPECT_THROW(object.transact([&] {
     object["title"] = "Plan B";
     throw std::runtime_error("enough");
   }),
                std::runtime_error);
-  EXPECT_EQ(object["title"].get(), "Plan B");
+  EXPECT_EQ(object["title"].get(), "Plan");
 }
 
 TEST(Transaction, ShowsItsOwnChangesInside) {

@@ -67,14 +67,14 @@ TEST_F(Sharing, AnUpdateIsSentBeforeObserversHearOfIt) {
   EXPECT_EQ(sent, 1U);
 }
 
-TEST_F(Sharing, WhatWasDoneBeforeAnExceptionIsSent) {
+TEST_F(Sharing, WhatWasDoneBeforeAnExceptionIsNotSent) {
   EXPECT_THROW(alice.object.transact([&] {
     alice.object["a"] = 1;
     throw std::runtime_error("enough");
   }),
                std::runtime_error);
   ship(alice, bob);
-  EXPECT_EQ(bob.object.get().to_json(), R"({"a":1})");
+  EXPECT_EQ(bob.object.get().to_json(), "{}");
 }
 
 TEST_F(Sharing, TheSyncerIsAskedOnceForEachTransactionThatWrites) {

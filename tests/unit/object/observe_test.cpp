@@ -130,7 +130,7 @@ TEST(Observe, SaysThatLocalChangesAreLocalAndWhose) {
   EXPECT_EQ(heard.last[0].cause, "");
 }
 
-TEST(Observe, ReportsWhatWasDoneBeforeAnException) {
+TEST(Observe, ReportsNothingOfAFailedTransaction) {
   const DataObject object = DataObject::local();
   Transcript heard(object);
   EXPECT_THROW(object.transact([&] {
@@ -138,7 +138,7 @@ TEST(Observe, ReportsWhatWasDoneBeforeAnException) {
     object["b"]["c"] = 2;
   }),
                Error);
-  EXPECT_EQ(heard.take(), (Calls{{"add /a 1"}}));
+  EXPECT_EQ(heard.take(), Calls{});
 }
 
 TEST(Observe, HearsNothingOfWhatIsRefused) {

@@ -77,12 +77,6 @@ TEST_F(PeerBadInput, AnUnknownPeer) {
   expect_unharmed();
 }
 
-TEST_F(PeerBadInput, NoCoOwnerIsNamedWhileAMemberSpeaksTheOldVersion) {
-  EXPECT_EQ(outcome_of(alice.invite(url, bob, "owner")), "conflict");
-  EXPECT_THROW(ticket_of(alice, "owner"), Error);
-  expect_unharmed();
-}
-
 TEST_F(PeerBadInput, AForgedSignature) {
   const peer::Entry honest = entry_setting("forged");
   const peer::Entry forged =

@@ -194,23 +194,20 @@ TEST_F(PeerNotices, AnOfflinePeerKeepsTheFilesOfItsBackup) {
   EXPECT_EQ(outcome_of(bob.command("join", ticket_of(alice, "writer"))), "offline");
 }
 
-TEST_F(PeerNotices, RecoverDoesNotReadmitARemovedKeyInSilence) {
+TEST_F(PeerNotices, RecoverReadmitsARemovedKeyOnlyIfItIsNamed) {
   wait_until_sent(alice).value();
   SimulatedPeer& spare = start("spare", {relay.address()});
   const Value without_alice = {{"remove", Value::array({alice.identity()})}};
   recover(spare, without_alice).value();
   settle();
-  EXPECT_EQ(outcome_of(recover(alice, {{"strict", true}})), "removed_key");
+  EXPECT_EQ(outcome_of(recover(alice, Value::object())), "removed_key");
   settle();
   EXPECT_EQ(role_at(spare, alice), "none");
 
-  recover(alice, {{"strict", true}, {"owners", Value::array({alice.identity()})}}).value();
+  recover(alice, {{"owners", Value::array({alice.identity()})}}).value();
   EXPECT_EQ(alice.warnings(), "");
   settle();
-  recover(spare, without_alice).value();
-  settle();
-  EXPECT_EQ(recover(alice, Value::object()).value()[alice.identity()], Value("owner"));
-  EXPECT_EQ(alice.warnings(), "removed_key");
+  EXPECT_EQ(role_at(spare, alice), "owner");
 }
 
 TEST_F(PeerNotices, AMemberThatAThiefHasKickedRecoversStrictly) {

@@ -15,9 +15,10 @@ Head full_head() {
   Head head;
   head.url = "comm://example.org/board";
   head.owner = "hyperty://example.org/alice";
-  head.rules = access::Rules::parse(Value::parse(R"({"combine": "allow-overrides", "rules": [
+  head.rules =
+      access::Rules::parse_printed(Value::parse(R"({"combine": "allow-overrides", "rules": [
       {"effect": "allow", "actions": ["write"], "who": ["hyperty://example.org/*"]}]})"))
-                   .value();
+          .value();
   head.epoch = 3;
   head.incarnation = "00ff";
   head.created_ms = 1'700'000'000'123;

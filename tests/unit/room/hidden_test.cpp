@@ -9,7 +9,7 @@ namespace {
 class HiddenTest : public RoomTest {
  protected:
   void SetUp() override {
-    create(Value::parse(R"({"combine": "first-applicable", "rules": [
+    create(Value::parse(R"({"version": 1, "combine": "first-applicable", "rules": [
       {"effect": "allow", "actions": ["read", "subscribe", "write", "administer"], "who": "owner"},
       {"effect": "deny", "actions": ["read", "write"], "who": "*", "path": "/card"},
       {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"}]})"));

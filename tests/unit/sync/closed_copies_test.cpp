@@ -284,8 +284,8 @@ TEST_F(OtherInitialValueTest, ASetElementNeverShiftsTheHubsList) {
   EXPECT_EQ(hers_["same"].get(), Value::array({0, 7, 5}));
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
   ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
-  resume(bob_->syncer->rejected()[0].id);
-  EXPECT_EQ(hers_["other"].get(), Value::array({0, 7, 0}));
+  EXPECT_THROW(resume(bob_->syncer->rejected()[0].id), Error);
+  EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
 }
 
 TEST_F(OtherInitialValueTest, ASetElementOfAListOfAnotherLengthIsParked) {
@@ -298,14 +298,15 @@ TEST_F(OtherInitialValueTest, ASetElementOfAListOfAnotherLengthIsParked) {
   EXPECT_EQ(bob_->syncer->rejected().size(), 1U);
 }
 
-TEST_F(OtherInitialValueTest, AResumedElementReplacesItsValueAtAnotherIndex) {
+TEST_F(OtherInitialValueTest, AnElementIsNotGuessedByItsValue) {
   hers_["sizes"] = Value::array({9, 10, 20, 30});
   go_offline();
   open({{"sizes", Value::array({10, 20, 30})}})["sizes"][1] = 7;
   go_online();
   resume(0);
-  resume(bob_->syncer->rejected().at(0).id);
-  EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 10, 7, 30}));
+  EXPECT_THROW(resume(bob_->syncer->rejected().at(0).id), Error);
+  EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 10, 20, 30}));
+  EXPECT_EQ(bob_->syncer->rejected().size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, AReadersEditsAreParkedWhole) {

@@ -283,7 +283,7 @@ TEST_P(RecoveryTest, AWriteThatTheClientRejectsUndoesItsTransaction) {
   EXPECT_EQ(hers_->get(), accounts_);
 }
 
-TEST_P(RecoveryTest, OtherExceptionsAndCaughtDenialsLeaveTheTransaction) {
+TEST_P(RecoveryTest, AnExceptionUndoesTheTransactionButACaughtDenialDoesNot) {
   begin(accounts_);
   deny("write", "/pot");
 
@@ -298,7 +298,7 @@ TEST_P(RecoveryTest, OtherExceptionsAndCaughtDenialsLeaveTheTransaction) {
   });
   settle();
 
-  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 90}, {"pot", 0}, {"note", "kept"}}));
+  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 100}, {"pot", 0}, {"note", "kept"}}));
 }
 
 TEST_P(RecoveryTest, AnInnerTransactionThatIsRejectedHalfwayUndoesTheOuterOne) {
@@ -306,13 +306,9 @@ TEST_P(RecoveryTest, AnInnerTransactionThatIsRejectedHalfwayUndoesTheOuterOne) {
   deny("write", "/pot");
 
   EXPECT_THROW(his_->transact([&] { EXPECT_THROW(transfer(), Error); }), Error);
-  his_->transact([&] {
-    (*his_)["note"] = "kept";
-    EXPECT_THROW(his_->transact([&] { (*his_)["pot"] = 30; }), Error);
-  });
   settle();
 
-  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 100}, {"pot", 0}, {"note", "kept"}}));
+  EXPECT_EQ(hers_->get(), accounts_);
 }
 
 TEST_P(RecoveryTest, EachRuleThatDeniesQueuedEditsHasItsOwnReport) {

@@ -171,7 +171,8 @@ export class Target {
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
     if (alike.length !== 1) return undefined;
-    if ((alike[0] as Type)._item!.id.client !== this.doc.clientID)
+    // XML nodes have no keys. An edit of their text checks that it is unchanged.
+    if (list instanceof Y.Array && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
       throw unclear(this.parent!.pointer);
     return alike[0];
   }
