@@ -22,7 +22,7 @@ const project = await makeProject();
 const runnable = await bundle(project, "default");
 const { keyFile, tokenOf } = tokenIssuer();
 const hub = await startHub({ more: ["--auth", keyFile] });
-const bob = new Syncer({ url: hub.url, token: tokenOf("bob", "writer", 3600), WebSocket });
+const bob = new Syncer({ url: hub.url, token: tokenOf("bob", "writer", 3600), WebSocket, strictLists: false });
 test.after(() => Promise.all([bob.close(), hub.stop()]));
 
 const newDatabase = () => join(temporaryDirectory(), "syncline.db");

@@ -60,7 +60,7 @@ TEST_F(LifecycleTest, WhatWasWrittenToAnObjectThatCouldNotBeginIsParked) {
 TEST_F(LifecycleTest, ACreateIsAnsweredThoughItsObjectIsDeletedAndAnotherBegins) {
   start_hub();
   Machine& alice = machine(kAlice);
-  network_.part({alice.node}, simulation::Partition::kStall);
+  network_.part({alice.node}, simulation::Partition::kBreak);
   alice->create({{"title", "first"}});
   world_.run_for(milliseconds(100));
   replace(alice);

@@ -16,6 +16,7 @@ scenario("only strictLists: false lets a plain list be reordered", async (hub, s
   const cards = async (name, options) =>
     (await syncer(ALICE, options).create(name, { cards: [{ id: 1 }, { id: 2 }] })).value.cards;
   const strict = await cards("strict");
+  await assert.rejects(cards("wrong", { strictLists: null }), { message: /expected a boolean/ });
   assert.throws(() => strict.reverse(), { reason: "strict_lists" });
   assert.equal((await cards("lenient", { strictLists: false })).reverse()[0].id, 2);
 });

@@ -8,7 +8,9 @@ import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "../support/js_support.mjs";
 import { objectPath, restClient } from "../support/rest_client.mjs";
-import { startHub, syncer, temporaryDirectory, unique, when } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, temporaryDirectory, unique, when } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");

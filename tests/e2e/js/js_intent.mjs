@@ -4,7 +4,9 @@ import test from "node:test";
 import { Counter, liveText, OrderedList, replace, SharedSet, Tree, UndoHistory } from "@syncline/client";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "../support/js_support.mjs";
-import { holds, startHub, syncer, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, syncerDefaults, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const ann = syncer(hub, "ann");

@@ -5,7 +5,9 @@ import test from "node:test";
 import { liveText } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, syncerDefaults, temporaryDirectory, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");

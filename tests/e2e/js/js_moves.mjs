@@ -7,7 +7,9 @@ import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { nodeOf } from "../../../clients/js/dist/view/node.js";
 import { denying, offlineSyncer } from "../support/js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, temporaryDirectory, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const data = temporaryDirectory();
 let hub = await startHub({ data });
@@ -324,7 +326,7 @@ for (const reorder of REORDERINGS) {
 }
 
 test("with strictLists, an update may filter a list, but not sort it", async (t) => {
-  const carol = syncer(hub, "carol");
+  const carol = syncer(hub, "carol", { strictLists: true });
   t.after(() => carol.close());
   const object = await carol.create(unique(), { tags: ["c", "b", "a"] });
   await assert.rejects(object.update("/tags", (tags) => tags.sort()), { code: 400, reason: "strict_lists" });
@@ -337,7 +339,7 @@ test("with strictLists, a filter works under rules that make it replace the list
     { effect: "deny", actions: "change", who: "*", path: "/board/todo/*/title" },
     { effect: "deny", actions: "write", who: "group:guests", path: "/board/done" },
   ];
-  const carol = syncer(hub, "carol");
+  const carol = syncer(hub, "carol", { strictLists: true });
   t.after(() => carol.close());
   const { url, sync } = await share({ version: 1, rules });
   const { board } = (await carol.subscribe(url)).value;
@@ -354,7 +356,7 @@ for (const [name, access, schema] of [
   ["a schema", "open", CLOSED],
 ]) {
   test(`with strictLists, a move is only logged if ${name} may reject putting the record back`, async (t) => {
-    const carol = syncer(hub, "carol");
+    const carol = syncer(hub, "carol", { strictLists: true });
     t.after(() => carol.close());
     const { url, hers, sync } = await share(access, schema);
     hers.value.guests = ["hyperty://example.org/carol"];
@@ -372,7 +374,7 @@ for (const [name, access, schema] of [
 }
 
 test("with strictLists, a rejected move can be resumed", async (t) => {
-  const carol = syncer(hub, "carol");
+  const carol = syncer(hub, "carol", { strictLists: true });
   t.after(() => carol.close());
   const { url, hers, sync } = await share({ version: 2, ...denying("at:/guests", "write", "/board/**") });
   hers.value.guests = ["hyperty://example.org/carol"];

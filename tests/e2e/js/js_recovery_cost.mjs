@@ -6,7 +6,9 @@ import { Reapplier } from "../../../clients/js/dist/recovery/reapply.js";
 import { Translation } from "../../../clients/js/dist/recovery/translation.js";
 import { Version } from "../../../clients/js/dist/document/version.js";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { startHub, syncer, unique } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const [owner, writer] = [syncer(hub, "owner"), offlineSyncer(hub, "writer")];

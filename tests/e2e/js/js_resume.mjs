@@ -10,7 +10,9 @@ import * as Y from "yjs";
 import { decodeRecord, encodeRecord } from "../../../clients/js/dist/base/records.js";
 import { User } from "../../crossings/guards/user.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, temporaryDirectory, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { temporaryDirectory, unique } from "../support/support.mjs";
+import { syncerDefaults, temporaryDirectory, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const LISTS = ["todo", "done"];
 const card = (id, title = id) => ({ id, title, tags: [id], style: { colour: "red" } });

@@ -8,7 +8,9 @@ import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import { CORRECTION, decode } from "../../../clients/js/dist/protocol/codec.js";
 import { denying, offlineSyncer } from "../support/js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, temporaryDirectory, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");

@@ -16,7 +16,7 @@ test.after(async () => {
 });
 
 /** Bob edits a new plan offline. Returns its URL, and a function that starts his program again, offline. */
-async function editOffline(t) {
+async function editOffline(t, write = (steps) => steps.push("paint")) {
   const file = join(temporaryDirectory(), "client.db");
   const { url } = await owner.create(unique(), { steps: ["saw"] }, { access: "members" });
   await owner.setMember(url, BOB, "editor");
@@ -29,7 +29,7 @@ async function editOffline(t) {
   await (await start()).goOnline();
   const plan = await bob.subscribe(url);
   await bob.goOffline();
-  plan.value.steps.push("paint");
+  write(plan.value.steps);
   await bob.close();
   return { url, start };
 }
@@ -74,6 +74,20 @@ test("a member who is added again sends the edit only by resuming it", async (t)
   await bob.flush();
   assert.deepEqual(await owner.read(url, "/steps"), ["saw", "paint"]);
   await bob.signOut();
+});
+
+test("resume judges by the hub's state, and not by a stale stored copy", async (t) => {
+  const { url, start } = await editOffline(t, (steps) => (steps[0] = "cut"));
+  await ENDS.denied(url);
+  await owner.edit(url, [{ op: "set", pointer: "/steps/0", value: "drill" }]);
+  const bob = await start();
+  await Promise.all([bob.flush(), bob.goOnline(WITHOUT_FLUSH)]);
+  const [edit] = await bob.rejected();
+  await assert.rejects(bob.resume(edit), { code: 403 });
+  await owner.setMember(url, BOB, "editor");
+  await assert.rejects(bob.resume(edit), { code: 404 });
+  await bob.flush();
+  assert.deepEqual([await owner.read(url, "/steps"), await bob.rejected()], [["drill"], [edit]]);
 });
 
 test("an outdated program leaves its edit to the upgraded one", async (t) => {

@@ -9,7 +9,9 @@ import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { decode, encode } from "../../../clients/js/dist/protocol/codec.js";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { holds, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { holds, startHub, syncer, syncerDefaults, temporaryDirectory, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");

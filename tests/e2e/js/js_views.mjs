@@ -6,7 +6,9 @@ import "@syncline/client/object-observe";
 import * as Y from "yjs";
 import { History } from "../../../clients/js/dist/undo/history.js";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { asking, holds, Running, startHub, syncer, unique, within } from "../support/support.mjs";
+import { asking, holds, Running, startHub, syncer, syncerDefaults, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const [alice, bob] = [syncer(hub, "alice"), syncer(hub, "bob")];

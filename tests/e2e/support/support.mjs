@@ -198,6 +198,9 @@ export function asking(hub) {
   return { ok, fails, json: async (args) => JSON.parse(await ok(args)) };
 }
 
+/** Options of every syncer that these helpers make. A file that tests moves in plain lists sets `strictLists` to false. */
+export const syncerDefaults = {};
+
 export function syncer(hub, name, options = {}) {
-  return new Syncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket, ...options });
+  return new Syncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket, ...syncerDefaults, ...options });
 }

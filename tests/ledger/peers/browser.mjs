@@ -43,7 +43,7 @@ export class BrowserPeer extends Peer {
       await once(this.#bridge, "listening");
     }
     this.syncer?.reconnect();
-    this.syncer ??= new Syncer({ url: `${this.#url}/sync`, identity: "hyperty://local/user", WebSocket });
+    this.syncer ??= new Syncer({ url: `${this.#url}/sync`, identity: "hyperty://local/user", WebSocket, strictLists: false });
   }
 
   /** Moves the client to a new tab, which then takes the peer over. */

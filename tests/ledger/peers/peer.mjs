@@ -57,7 +57,7 @@ export class Peer {
     this.gossipPort = Number(/gossip on net:\S+:(\d+)~/.exec(this.#process.stderr)[1]);
     this.#gate ??= await new Gate(() => this.#process?.port).listen();
     this.syncer?.reconnect();
-    this.syncer ??= new Syncer({ url: `ws://127.0.0.1:${this.#gate.port}`, identity: "hyperty://local/user", WebSocket });
+    this.syncer ??= new Syncer({ url: `ws://127.0.0.1:${this.#gate.port}`, identity: "hyperty://local/user", WebSocket, strictLists: false });
   }
 
   /** Kills the process. A client that stays open resends what the peer turns out to lack. */

@@ -15,7 +15,7 @@ import syncline
 data, url = sys.argv[1:]
 # With a network key of its own, no other peer can have the edit.
 options = syncline.PeerOptions(network=base64.b64encode(os.urandom(32)).decode())
-syncer = syncline.Syncer(data=data, peer=options)
+syncer = syncline.Syncer(data=data, peer=options, strict_lists=False)
 roles = {one.url: one.role for one in syncer.peer.status().objects}
 board = syncer.subscribe(url) if roles.get(url) in ("writer", "owner") else None
 print(json.dumps(board.to_py() if board else None), flush=True)

@@ -1,5 +1,5 @@
 // The options that the programs of 0.7 pass, and that take only one value.
-import { invalidOption, SynclineError } from "../base/error.js";
+import { SynclineError } from "../base/error.js";
 
 export interface FixedOptions {
   /** @deprecated It has no effect. */
@@ -22,6 +22,7 @@ export function withoutFixedOptions(options: FixedOptions): object {
       `unknown edition ${typeof edition === "string" ? JSON.stringify(edition) : String(edition)}: the only one is 1; remove the option`,
     );
   for (const [name, value] of Object.entries({ strictDefaults, strictResume, localFirst }))
-    if (value !== undefined && value !== true) throw invalidOption(name, "true, or no such option");
+    if (value !== undefined && value !== true)
+      throw new SynclineError(400, "malformed", `${name} is always on: remove the option`);
   return others;
 }

@@ -189,6 +189,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
     const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = true, ...rest } = others;
     refuseUnknown(withoutFixedOptions(rest));
+    for (const [name, value] of Object.entries({ strictLists, typedForms })) if (typeof value !== "boolean") throw invalidOption(name, "a boolean");
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
     const formerHubs = formerUrls.map(endpoint);
@@ -346,7 +347,11 @@ export class Syncer extends Emitter<SyncerEvents> {
     const copy = this.subscriptions.get(url);
     const isOpen = copy && !copy.isBorrowed && !copy.closing;
     const needsCopy = isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id);
-    if (needsCopy && !rejected.isRequest(edit)) await this.subscriptions.reopen(url);
+    if (needsCopy && !rejected.isRequest(edit)) {
+      await this.subscriptions.reopen(url);
+      // The stored copy may be stale.
+      if (this.state === "connected") await Promise.race([this.subscriptions.get(url)?.object.flushEdits(), this.once("state")]);
+    }
     return rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(url)?.object;
       if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${url} is not open, so the edit cannot be reapplied`);
