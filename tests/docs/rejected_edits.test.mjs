@@ -1,8 +1,10 @@
 // Runs the listener of rejected-edits.md in each situation, for a user whose work a sort and a removal overtake.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { startHub, syncer, unique } from "../e2e/support/support.mjs";
+import { startHub, syncer, syncerDefaults, unique } from "../e2e/support/support.mjs";
 import { blocksOf, newBrowser, runBlock, SITUATIONS } from "./situations.mjs";
+
+syncerDefaults.strictLists = false;
 
 const [LISTENER] = blocksOf("rejected-edits", "Resume edits of a moved record", "js");
 const hub = await startHub();

@@ -11,7 +11,31 @@ export const UNPLAYABLE = [
   { cells: /\/c\/(copy and paste|a move with strict lists)\/in an OrderedList\//, reason: "the C API cannot insert or move in an OrderedList" },
 ];
 
+const SEQUENCES = "records|text|XML|position|grid|polygon";
+/** By column: the report, and the holders and rows in which `resume` may refuse. */
+const MAY_NOT_RESUME = {
+  "offline beside a move": ["409 moved_meanwhile", "in a list/(position|grid|polygon)"],
+  "offline beside an undone removal": ["409 moved_meanwhile", `.*/(${SEQUENCES})`],
+  "offline beside a restore": ["409 compacted", ".*position"],
+  "offline beside a restore that undoes the user's own work": ["409 compacted", ".*position"],
+  "offline beside a restore of the value that the user edits": ["409 compacted", ".*position"],
+  "offline beside a restore that removes the card": ["409 compacted", `(in a list/.*|.*/(${SEQUENCES}))`],
+};
+
 export const LIMITS = [
+  ...Object.entries(MAY_NOT_RESUME).map(([column, [report, rows]]) => ({
+    cells: new RegExp(`^(hub|host)/.*/${column}/${rows}$`),
+    reason: `${column}: resume does not guess that a copy is the edited list, text or element; the report stays`,
+    async *play(cell) {
+      try {
+        yield* COLUMNS.find(({ name }) => name === column).play(cell);
+      } catch (error) {
+        if (!/cannot be reapplied: (it is unclear|\S+ was replaced)/.test(error.message)) throw error;
+        await cell.ann.hasReport(report);
+        cell.keepsReport = true;
+      }
+    },
+  })),
   {
     cells: /^(hub|host)\/.*\/undo beside another's work\/.*\/missing position$/,
     reason: "undoing the addition of a value removes it whole, and redo brings it back with the other user's edits",

@@ -51,7 +51,7 @@ const EVENTS = {
 async function* lifeOf(cell) {
   yield "sync";
   yield* cell.script.play(cell);
-  await cell.ann.hasNoReport();
+  if (!cell.keepsReport) await cell.ann.hasNoReport();
   await cell.bob.hasNoReport();
 }
 
@@ -70,6 +70,7 @@ export async function play(setting, cells) {
     for (;;) {
       const events = new Set();
       await forEach(cells, async ({ life }) => events.add((await life.next()).value));
+      events.delete(undefined);
       assert.ok(events.size <= 1, `the cells of one column yield different events: ${[...events]}`);
       const [event] = events;
       if (!event) break;

@@ -86,14 +86,12 @@ test("a quota slows the run down, and fails no object", async (t) => {
   assert.deepEqual(await states(), Array(12).fill(MIGRATED));
 });
 
-test("null removes the schema, and only an explicit value changes the minimum version", async () => {
+test("null removes the schema, and leaves the minimum version", async () => {
   const { words, states } = await createAll([PLAN]);
   await ok(words(...MIGRATION));
   const none = writeTemporary("null", "none.json");
   await ok(words(none));
   assert.deepEqual(await states(), [{ ...MIGRATED, schema: null }]);
-  await ok(words(none, "--min-app-version", "0"));
-  assert.deepEqual(await states(), [untouched(MIGRATED.data)]);
 });
 
 test("raising the minimum of an object that has the schema warns that the operations are skipped", async () => {

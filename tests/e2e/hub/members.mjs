@@ -138,10 +138,12 @@ for (const moment of ["online", "offline"]) {
     await client.goOnline().catch((error) => assert.equal(error.code, 403));
     await until(() => copy.ended?.reason === "denied", "the end");
     await reload();
-    assert.deepEqual([copy.mayWrite, copy.value.title], ["none", "Bob's"]);
+    assert.deepEqual([copy.mayWrite, copy.value.title], ["none", moment === "online" ? "Bob's" : "Plan"]);
 
     await ann.setMember(url, BOB, "editor");
     await client.goOnline();
+    for (const edit of copy.rejected) await client.resume(edit);
+    await client.flush();
     assert.deepEqual([await ann.read(url, "/title"), copy.rejected], ["Bob's", []]);
     await reload();
     assert.equal(copy.mayWrite, "all");

@@ -8,7 +8,9 @@ import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { as, asking, holds, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { as, asking, holds, startHub, syncer, syncerDefaults, temporaryDirectory, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const id = (name) => `hyperty://example.org/${name}`;
 const config = join(temporaryDirectory(), "hub.json");

@@ -95,10 +95,12 @@ for (const [kind, storage] of [
     const pages = urls.map((url) => page(t, bob, url));
     const list = await bob.watchList(`${folder}/*`);
     const copy = await bob.subscribe(urls[0]);
-    for (const isMember of [false, true, false, true]) {
+    for (const [round, isMember] of [false, true, false, true].entries()) {
       bob.join(...(isMember ? ["acme"] : []));
       assert.equal(await bob.can(urls[0], "write"), isMember);
-      const texts = isMember ? Array(3).fill("Plan:title,note") : ["Plan:", "403:", "404:"];
+      // An open copy outlives its grant.
+      const withoutGrant = round === 0 ? "404:" : "Plan:";
+      const texts = isMember ? Array(3).fill("Plan:title,note") : ["Plan:", "403:", withoutGrant];
       for (const [at, text] of texts.entries()) await pages[at].shows(text);
       await becomes(() => copy.mayWrite, isMember ? "all" : "none");
       await becomes(() => list.entries.length, isMember ? 2 : 1);

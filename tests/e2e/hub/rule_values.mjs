@@ -10,7 +10,9 @@ import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { nodeOf } from "../../../clients/js/dist/view/node.js";
-import { as, holds, run, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { as, holds, run, startHub, syncer, syncerDefaults, temporaryDirectory, unique, within } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const id = (name) => `hyperty://example.org/${name}`;
 const allow = (actions, path, more) => ({ effect: "allow", actions, who: "*", ...(path && { path }), ...more });

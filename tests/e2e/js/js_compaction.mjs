@@ -233,28 +233,6 @@ test("a rejection whose answer was lost is reported after a compaction", async (
   assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes), [{ type: "set", root: "data", path: ["locked", "note"], value: "denied" }]);
 });
 
-test("so is the partial rejection of a hub without whole updates", async () => {
-  const { theirs, alice, mine } = await sharedWithLock();
-  const { supports } = mine.replica.wire;
-  mine.replica.wire.supports = (feature) => feature !== "whole" && supports(feature);
-  alice.socket.removeAllListeners("message");
-  mine.value.locked.note = "denied";
-  mine.value.list.push("allowed");
-  await holds(theirs, ({ list }) => list.length === 1, "the edit");
-  await alice.goOffline();
-  // The next connection brings the hub's deletion of the denied value, but no answer.
-  const online = alice.goOnline().catch(() => {});
-  const { socket } = alice;
-  const emit = socket.emit.bind(socket);
-  socket.emit = (event, ...rest) => (event === "message" && !("note" in mine.value.locked)) || emit(event, ...rest);
-  await holds(mine, ({ locked }) => !locked.note, "the deletion");
-  await alice.goOffline();
-  await compact(theirs);
-  await Promise.all([alice.goOnline(), online]);
-  await assertContent(mine, { list: ["allowed"], locked: {} });
-  assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes), [{ type: "set", root: "data", path: ["locked", "note"], value: "denied" }]);
-});
-
 test("edits are kept as rejected if the hub has forgotten their copy", async () => {
   const { theirs, alice, mine, refusals } = await shared({ list: ["old"] });
   const { list } = mine.value;

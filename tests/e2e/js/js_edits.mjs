@@ -89,7 +89,7 @@ for (const name of ["a pop and a push", "a push and a splice", "a move out of a 
   });
 }
 
-test("an invalid value undoes its transaction, and the program's own exception does not", async (t) => {
+test("an invalid value undoes its transaction, and so does the program's own exception", async (t) => {
   const { url } = await owner.create(unique(), BOARD, { access: "open" });
   const { object } = await subscriber(t, url);
   const { point } = object.value;
@@ -97,7 +97,7 @@ test("an invalid value undoes its transaction, and the program's own exception d
   assert.deepEqual(object.toJSON(), BOARD);
   assert.throws(() => object.transact(() => ((point.y = 2), assert.fail())), assert.AssertionError);
   await object.flush();
-  assert.deepEqual((await owner.read(url)).point, { x: 0, y: 2 });
+  assert.deepEqual((await owner.read(url)).point, { x: 0, y: 0 });
 });
 
 test("a move of plain JSON is rejected whole", async (t) => {

@@ -192,7 +192,7 @@ for (const creation of ["online", "offline", "before a restart"]) {
 
 test("under hub-wide rules alone, a denied overwrite spares the creator's allowed value", async (t) => {
   const config = join(temporaryDirectory(), "hub.json");
-  writeFileSync(config, JSON.stringify({ access: denying("*", "write", "/locked") }));
+  writeFileSync(config, JSON.stringify({ access: { version: 1, ...denying("*", "write", "/locked") } }));
   const guarded = await startHub({ more: ["--config", config] });
   const writer = offlineSyncer(guarded, "alice");
   t.after(() => writer.close().then(() => guarded.stop()));

@@ -31,7 +31,7 @@ async function user(name) {
         if (!network.isUp) this.close();
       }
     }
-    window.syncer = new syncline.Syncer({ ...options, WebSocket: Socket });
+    window.syncer = new syncline.Syncer({ ...options, WebSocket: Socket, strictLists: false });
   }, { url: hub.url, identity: `hyperty://example.org/${name}` });
   const state = () => page.evaluate(() => {
     const { value, selectionStart: start, selectionEnd: end } = field;

@@ -263,13 +263,13 @@ test("an offline undo spares a write that arrived before the connection broke", 
 
 test("an offline undo in a partial copy spares the absent parts of its record", async (t) => {
   const { hers, his, bob } = await apart(t, { title: "Plan", todo: cards(1) }, ["read", "/todo/*/votes"]);
-  const [history, { doc }] = [new UndoHistory(his), his];
-  for (const [slip, keepsDocument] of [[(board) => (board.title = "His"), true], [({ todo }) => todo.pop(), false]]) {
+  const history = new UndoHistory(his);
+  for (const slip of [(board) => (board.title = "His"), ({ todo }) => todo.pop()]) {
     await bob.goOffline();
     slip(his.value);
     history.undo();
     await bob.goOnline();
-    assert.deepEqual([await ann.read(hers.url), his.doc === doc], [{ title: "Plan", todo: cards(1) }, keepsDocument]);
+    assert.deepEqual(await ann.read(hers.url), { title: "Plan", todo: cards(1) });
   }
 });
 

@@ -81,7 +81,8 @@ for (const guard of ["schema", "rule"]) {
 
   test(`${guard}: a write into a rejected record is reported`, async () => {
     const { reports } = await run(guard, transaction("push - todo badt1.0"), turn("move d done -"), turn("restyle t1.0 - t3.0"));
-    assert.deepEqual(summaryOf(reports), [[reason, "badt1.0"], ["depends_on_refused", ["t3.0"]]]);
+    const apart = [[reason, "badt1.0"], ["depends_on_refused", ["t3.0"]]];
+    assert.deepEqual(summaryOf(reports), guard === "rule" ? [[reason, "badt1.0", ["t3.0"]]] : apart);
   });
 
   test(`${guard}: moving a corrected record inserts it`, async () => {

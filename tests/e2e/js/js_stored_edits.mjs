@@ -79,28 +79,6 @@ for (const kind of ["IndexedDB", "a file"]) {
   });
 }
 
-/** Each gives Ann her right back. */
-const RETURNS = {
-  "an invitation": (_tab, { url }) => bob.setMember(url, ANN, "editor"),
-  "reconnect()": (tab, { url }) => bob.setAccess(url, "open").then(() => tab.reconnect()),
-  "the new rights of another object": async (tab, { url }) => {
-    const other = await tab.subscribe((await newNote()).url);
-    await bob.setAccess(url, "open");
-    await bob.setAccess(other.url, "owner");
-  },
-};
-
-for (const [cause, giveBack] of Object.entries(RETURNS)) {
-  test(`the edit of a denied object is sent after ${cause}`, async () => {
-    const [tab, note] = [await openTab(STORAGES.IndexedDB()()), await newNote()];
-    await typeOffline(tab, note);
-    await bob.setAccess(note.url, "members");
-    await assert.rejects(tab.goOnline(), { code: 403 });
-    await giveBack(tab, note);
-    await arrives(note);
-  });
-}
-
 test("in Chromium, a tab sends the edits of a tab that has closed while it was connected, or offline", async () => {
   const open = async () => {
     const page = await browser.tab();

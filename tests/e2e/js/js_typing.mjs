@@ -158,13 +158,13 @@ test("a key that was typed before a rejected one stays before it", async (t) => 
   assert.equal(String(page.doc.getText("body")), "Plaban");
 });
 
-test("typing in two texts is two reports", async (t) => {
+test("denied typing in two texts is one report with both", async (t) => {
   const { page, setRole } = await openPage(t);
   await setRole("viewer");
   page.doc.getText("body").insert(0, "a");
   page.data.get("notes").insert(0, "b");
   await page.flush();
-  assert.deepEqual(page.rejected.map(({ writes }) => writes.map(({ inserted }) => inserted)), [["a"], ["b"]]);
+  assert.deepEqual(page.rejected.map(({ writes }) => writes.map(({ inserted }) => inserted)), [["a", "b"]]);
 });
 
 const backspace = (page) => page.get(1).get(0).delete(page.get(1).get(0).length - 1, 1);

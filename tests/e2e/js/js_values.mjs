@@ -16,7 +16,7 @@ class Point {
 const point = new Point();
 const cycle = {};
 cycle.self = cycle;
-const EMPTIED = [
+const BUILT_IN = [
   new Map([[1, 2]]),
   new Set([1]),
   new ArrayBuffer(1),
@@ -59,26 +59,15 @@ async function waysOf(t, Client) {
 }
 
 for (const way of ["event", "argument", "result"]) {
-  test(`${way}: a cycle or a huge bigint fails with 400`, async (t) => {
+  test(`${way}: a cycle, a huge bigint or a built-in object fails with 400`, async (t) => {
     const send = (await waysOf(t, Syncer))[way];
-    for (const due of UNSENDABLE)
+    for (const due of [...UNSENDABLE, ...BUILT_IN])
       await assert.rejects(send([{ due }]), {
         code: 400,
         reason: "malformed",
         message: /\/0\/due/,
       });
     assert.equal(await send(1), 1);
-  });
-
-  test(`${way}: a built-in object arrives empty beside the other members, and is logged`, async (t) => {
-    const logged = t.mock.method(console, "error", () => {});
-    const send = (await waysOf(t, Syncer))[way];
-    for (const due of EMPTIED) {
-      logged.mock.resetCalls();
-      assert.deepEqual(await send([{ id: 1, due }]), [{ id: 1, due: {} }]);
-      assert.equal(logged.mock.callCount(), 1);
-      assert.match(logged.mock.calls[0].arguments[0].message, /\/0\/due/);
-    }
   });
 
   test(`${way}: a Date arrives as its ISO text`, async (t) => {
@@ -97,12 +86,3 @@ for (const way of ["event", "argument", "result"]) {
     assert.deepEqual(await current[way](value), await released[way](value));
   });
 }
-
-test("a handler that returns a Map in passing still succeeds, and logs that", async (t) => {
-  const logged = t.mock.method(console, "error", () => {});
-  assert.deepEqual(await (await waysOf(t, Syncer)).result(new Map([[1, 2]])), {});
-  assert.match(
-    logged.mock.calls[0].arguments[0].message,
-    /Map or Set at the result of execute:get/,
-  );
-});

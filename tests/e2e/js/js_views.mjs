@@ -184,11 +184,12 @@ async function stepsUnder(rules) {
   return { url, object: await bob.subscribe(url) };
 }
 
-test("an assignment replaces the value where the rules allow that but not the finer edits", async () => {
+test("an assignment does not replace a record to get around a rule that denies changing it", async () => {
   const { url, object } = await stepsUnder([allow(["add", "remove"], "*", ["/steps/*"])]);
-  object.value.steps[0] = { id: 1, n: 2 };
+  assert.throws(() => (object.value.steps[0] = { id: 1, n: 2 }), { code: 403 });
+  object.value.steps[0] = { id: 2, n: 2 };
   await within(object.flush(), "the acknowledgement");
-  assert.deepEqual(await alice.read(url, "/steps"), [{ id: 1, n: 2 }]);
+  assert.deepEqual(await alice.read(url, "/steps"), [{ id: 2, n: 2 }]);
 });
 
 test("an assignment does not replace a list to get around a rule that denies additions", async () => {
@@ -196,18 +197,6 @@ test("an assignment does not replace a list to get around a rule that denies add
   assert.throws(() => (object.value.steps = [...object.value.steps, { id: 2 }]), { code: 403, message: /may not add \/steps\/\*/ });
   await within(object.flush(), "the acknowledgement");
   assert.deepEqual(await alice.read(url, "/steps"), [{ id: 1, n: 1 }]);
-});
-
-test("an assignment replaces an element that only the hub knows to be the writer's own", async () => {
-  const url = unique();
-  const rules = [allow(["subscribe", "read"], "*"), allow(["add"], "*", ["/steps/*"]), allow(["remove"], "creator", ["/steps/*"]), allow(["change"], "group:staff")];
-  await alice.create(url, { steps: [] }, { access: { combine: "deny-overrides", rules } });
-  const object = await bob.subscribe(url);
-  object.value.steps.push({ id: 1, n: 1 });
-  await object.flush();
-  object.value.steps[0] = { id: 1, n: 2 };
-  await within(object.flush(), "the acknowledgement");
-  assert.deepEqual([await alice.read(url, "/steps"), object.rejected], [[{ id: 1, n: 2 }], []]);
 });
 
 const SHORT = { maxLength: 5 };

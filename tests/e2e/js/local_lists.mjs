@@ -9,7 +9,9 @@ import { decode } from "../../../clients/js/dist/protocol/codec.js";
 import { Chance } from "../../property/support.mjs";
 import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { startHub, syncer, unique } from "../support/support.mjs";
+import { startHub, syncer, syncerDefaults, unique } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const hub = await startHub();
 const alice = syncer(hub, "alice");

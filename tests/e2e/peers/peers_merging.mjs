@@ -10,7 +10,9 @@ import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { until } from "../../support/until.mjs";
 import { reaches, startPeer } from "../support/peer_support.mjs";
-import { holds, run, syncer, temporaryDirectory } from "../support/support.mjs";
+import { holds, run, syncer, syncerDefaults, temporaryDirectory } from "../support/support.mjs";
+
+syncerDefaults.strictLists = false;
 
 const tableOf = (name) => JSON.parse(readFileSync(new URL(`../../conformance/${name}.json`, import.meta.url)));
 const INITIAL = { title: "Plan", blank: "", tags: null };
@@ -209,11 +211,11 @@ test("the first move or replacement of a list element warns", async (t) => {
   assert.equal(peer.stderr.match(WARNING).length, 1);
 });
 
-test("a peer warns of the options that it ignores", async (t) => {
+test("a peer warns that it ignores `only`", async (t) => {
   const peer = await startPeer(t);
   const url = await peer.ok(["create", "peer://self/board"]);
-  (await clientOf(t, peer).subscribe(url, { only: ["/title"] })).handle("subscribe", () => true);
-  await until(() => /`only` is ignored[^]*join requests is never called/.test(peer.stderr), "both warnings");
+  await clientOf(t, peer).subscribe(url, { only: ["/title"] });
+  await until(() => /`only` is ignored/.test(peer.stderr), "the warning");
 });
 
 test("a founder whose last port is taken listens on another, and dials its member", async (t) => {

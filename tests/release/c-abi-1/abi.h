@@ -69,11 +69,8 @@ int syncline_transact(syncline_object* object, int (*body)(void* context), void*
                       char** out);
 int syncline_observe(syncline_object* object, const char* pointer,
                      const syncline_callback* callback, syncline_listener** listener, char** out);
-int syncline_parked(syncline_syncer* syncer, char** out);
 int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,
                     const syncline_callback* done, char** out);
-int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
-                  const syncline_callback* done, char** out);
 int syncline_set_presence(syncline_syncer* syncer, const char* url, const char* json, char** out);
 int syncline_send_event(syncline_syncer* syncer, const char* url, const char* name,
                         const char* json, const syncline_callback* done, char** out);

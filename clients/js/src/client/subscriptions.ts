@@ -75,6 +75,8 @@ export class Subscriptions extends Emitter<{ retry: null }> {
    * `intent.patient` the program persists that document itself, so the storage leaves it alone.
    */
   async open(url: string, intent: Intent, doc?: Y.Doc): Promise<DataObject> {
+    const deletion = intent.creation && this.requests.undecided.get(url);
+    if (deletion) await deletion;
     const known = this.all.get(url);
     if (doc && doc !== known?.object.doc && this.isInUse(doc))
       throw new SynclineError(

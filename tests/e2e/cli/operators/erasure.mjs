@@ -36,7 +36,7 @@ const PLACES = {
     (await author.subscribe(room)).value.cards = [{ id: "a" }, { id: "b" }, { id: "c" }];
     await author.flush();
     await author.close();
-    const board = await site.connect("ann").subscribe(room);
+    const board = await site.connect("ann", { strictLists: false }).subscribe(room);
     board.value.cards.push(board.value.cards.shift());
     await board.flush();
   },

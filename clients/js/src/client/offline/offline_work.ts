@@ -70,8 +70,16 @@ export class OfflineWork {
     localCopies.leaving.add(url);
     localCopies.touch(url);
     try {
-      if (this.store && session.state() !== "connected")
-        if ((await session.attempted()) !== "connected" && (await store())) return;
+      if (this.store && session.state() !== "connected") {
+        let decide!: () => void;
+        this.requests.undecided.set(url, new Promise((resolve) => (decide = resolve)));
+        try {
+          if ((await session.attempted()) !== "connected" && (await store())) return;
+        } finally {
+          this.requests.undecided.delete(url);
+          decide();
+        }
+      }
       try {
         await session.requests.send({ type: "delete", url });
       } catch (error) {

@@ -38,6 +38,8 @@ interface Queued {
 
 /** `changed` has the URL of an object whose requests have changed. */
 export class StoredRequests extends Emitter<{ changed: string }> {
+  /** Resolves when a `delete` has been stored or passed to the connection. Until then, a creation would overtake it. */
+  readonly undecided = new Map<string, Promise<void>>();
   /** Settles when the storage is read, and is null afterwards. */
   loading: Promise<unknown> | null = null;
   /** By their keys in the storage. */
