@@ -1123,7 +1123,7 @@ components:
       description: See the access guide
       required: [rules]
       properties:
-        version: {type: integer, enum: [1, 2], default: 2}
+        version: {type: integer, format: int64, enum: [1, 2], default: 2}
         combine: {type: string}
         rules: {type: array, items: {type: object}}
     Access:

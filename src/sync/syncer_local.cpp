@@ -67,7 +67,8 @@ void Syncer::sync_copy(const std::string& url, Done<void> done) {
 
 bool Syncer::await_deletion(const std::string& url, std::function<void()> retry,
                             std::function<void()> fail) {
-  if (!local_.requests().has_deletion(url)) return false;
+  // A remove() that is not answered yet would delete the object that is created after it.
+  if (!local_.requests().is_leaving(url)) return false;
   const auto decide = [this, url, retry = std::move(retry), fail = std::move(fail)] {
     if (scope_.is_closed()) return fail();
     later([=, this] { local_.requests().has_deletion(url) ? fail() : retry(); });

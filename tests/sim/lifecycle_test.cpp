@@ -60,12 +60,12 @@ TEST_F(LifecycleTest, WhatWasWrittenToAnObjectThatCouldNotBeginIsParked) {
 TEST_F(LifecycleTest, ACreateIsAnsweredThoughItsObjectIsDeletedAndAnotherBegins) {
   start_hub();
   Machine& alice = machine(kAlice);
-  network_.part({alice.node}, simulation::Partition::kBreak);
+  network_.part({alice.node}, simulation::Partition::kStall);
   alice->create({{"title", "first"}});
   world_.run_for(milliseconds(100));
   replace(alice);
-  ASSERT_TRUE(until([&] { return alice->board && alice->failed; }));
-  EXPECT_EQ(alice->failed->code(), Code::kGone);
+  ASSERT_TRUE(until([&] { return alice->board && (*alice->board)["title"].get() == "second"; }));
+  EXPECT_FALSE(alice->failed);
 }
 
 TEST_F(LifecycleTest, ACreateThatIsRepeatedTwoDeletionsLaterRevivesNothing) {

@@ -1,5 +1,7 @@
 """Stored copies that are not in memory."""
 
+import asyncio
+
 import pytest
 from support import absent_hub
 
@@ -31,3 +33,19 @@ def test_both_need_a_data_file(ann, connect, url):
     ann.create(url)
     with pytest.raises(syncline.MalformedError, match="keep needs a data file"):
         ann.unsubscribe(url, keep=True)
+
+
+@pytest.mark.parametrize("exists", [False, True])
+def test_a_creation_does_not_overtake_an_earlier_removal(hub, ann, bob, url, tmp_path, exists):
+    if exists:
+        ann.create(url, {"title": "Old"})
+
+    async def replace():
+        options = {"hub": hub.url, "identity": ann.identity, "data": tmp_path / "ann.db"}
+        async with syncline.AsyncSyncer(**options) as laptop:
+            calls = laptop.remove(url), laptop.create(url, {"title": "New"})
+            await asyncio.gather(*calls, return_exceptions=True)
+            await laptop.flush()
+
+    asyncio.run(replace())
+    assert bob.subscribe(url) == {"title": "New"}

@@ -166,8 +166,9 @@ void StoredRequests::await_deletion(const std::string& url, std::function<void()
   const auto is_paused = [this](const StoredRequest* one) {
     return attempts_.contains(one->id) && attempts_.at(one->id).pause;
   };
-  if (!has_deletion(url) || !ports_.context.up() || std::ranges::any_of(store_.of(url), is_paused))
-    return done();
+  const bool is_on_its_way =
+      has_deletion(url) && ports_.context.up() && std::ranges::none_of(store_.of(url), is_paused);
+  if (!is_on_its_way && !leaving_.contains(url)) return done();
   deletion_waits_.emplace(url, std::move(done));
 }
 
