@@ -31,7 +31,7 @@ export const LIMITS = [
         yield* COLUMNS.find(({ name }) => name === column).play(cell);
       } catch (error) {
         if (!/cannot be reapplied: (it is unclear|\S+ was replaced)/.test(error.message)) throw error;
-        await cell.ann.hasReport(report);
+        await cell.ann.hasReports(report);
         cell.keepsReport = true;
       }
     },

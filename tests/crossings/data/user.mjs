@@ -139,6 +139,11 @@ export class User {
     this.#expect("has the reports", await this.#reports(), ...allowed);
   }
 
+  /** Checks that there are rejected edits, all with this code and reason. */
+  async hasReports(code) {
+    this.#expect("has the reports", [...new Set(await this.#reports())], [code]);
+  }
+
   async hasNoReport() {
     this.#expect("has the reports", await this.#reports(), []);
     this.#expect("has lost", await this.cell.setting.losses(this.program, this.cell.url), this.#checkedLosses);
