@@ -5,7 +5,7 @@ import { Emitter } from "../dist/base/emitter.js";
 import { canSource, membersSource } from "../dist/bindings/rights.js";
 import { whenShared } from "../dist/bindings/sharing.js";
 import { Rules } from "../dist/protocol/rules.js";
-import { ALICE, BOARD, BOB, scenario, withoutTimeouts } from "./scenario.mjs";
+import { BOARD, BOB, withoutTimeouts } from "./scenario.mjs";
 
 /** Runs `body` with a fake object and syncer. `answer` settles the oldest of the requests in `asked`. */
 function withFakes(name, body) {

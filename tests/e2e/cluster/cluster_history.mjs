@@ -5,7 +5,6 @@ import { join } from "node:path";
 import test from "node:test";
 import { until } from "../../support/until.mjs";
 import { ready, RECOVERY, startMember, startNats, urlsOf } from "../support/nats.mjs";
-import { objectPath, restClient } from "../support/rest_client.mjs";
 import { asking, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 
 const directory = temporaryDirectory();

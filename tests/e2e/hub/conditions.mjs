@@ -3,8 +3,6 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { Syncer } from "@syncline/client";
-import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { as, asking, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";

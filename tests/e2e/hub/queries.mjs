@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { fileStorage } from "@syncline/client/file-storage";
 import { becomes, until } from "../../support/until.mjs";
