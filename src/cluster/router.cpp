@@ -60,7 +60,7 @@ bool comes_in_bulk(const bus::Message& message) {
 
 /// Whether a hub of 0.7 cannot serve the request.
 bool is_newer_than_0_7(const bus::Body& body) {
-  constexpr std::uint64_t kLastTypeOfRelease = 66;
+  constexpr std::uint64_t kLastTypeOfRelease = 68;
   return bus::type_of(body) > kLastTypeOfRelease;
 }
 
