@@ -277,10 +277,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// The objects that have a copy here, sorted.
   std::vector<std::string> urls() const;
 
-  /// Local edits that wait for a decision. RejectedEdit ones can be made anew on the object as it
-  /// is now (REQUIRES for success: it is followed here) or dropped; what stopped syncing (id 0)
-  /// goes on, asking again, or gives its local edits up. Errors: kNotFound, and what keeps an edit
-  /// from being made.
+  /// Local edits that wait for a decision. The program can repeat a rejected one on the object as
+  /// it is now (REQUIRES for success: it is followed here) or discard it; what stopped syncing (id
+  /// 0) goes on, asking again, or gives its local edits up. Errors: kNotFound, and what keeps an
+  /// edit from being made.
   std::vector<RejectedEdit> rejected() const;
   void resume(const std::string& url, std::uint64_t id, Done<void> done);
   void discard(const std::string& url, std::uint64_t id, Done<void> done);

@@ -206,7 +206,7 @@ void Syncer::create_offline(const std::string& url) {
     const auto known = weak.lock();
     if (known) object = known->live();
     if (known && !saved.ok() && !known->confirmed()) {
-      // Whoever subscribed meanwhile may have written: that is listed as rejected.
+      // A later subscriber may have written. Its writes become rejected edits.
       known->edits().made() > 0 ? known->end(saved.error()) : known->forget(saved.error());
       object = saved.error();
     }

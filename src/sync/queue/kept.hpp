@@ -127,7 +127,7 @@ struct Reset {
   std::uint64_t position = 0;
   SharedBytes state;
 };
-/// The rejected edit was dropped, or made anew.
+/// The program has discarded or resumed the rejected edit.
 struct Released {
   std::uint64_t id = 0;
 };

@@ -188,7 +188,7 @@ TEST_F(CApi, ANewObjectTakesMembers) {
 TEST_F(CApi, TheLogReachesItsSink) {
   Recorder& log = recorder();
   ok(syncline_set_log_sink, &log.callback);
-  // Bob has not polled yet, so he writes. Nobody listens to the rejection.
+  // Bob has not polled yet, so he writes. His syncer has no listener for the rejection.
   asks(0, ann, nullptr, "set_access", {{"url", kUrl}, {"access", "owner"}});
   ok(syncline_set, copy, "/title", "1");
   ok(syncline_flush, bob, nullptr);
