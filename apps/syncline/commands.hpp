@@ -75,6 +75,7 @@ struct Hub {
   std::optional<std::string> tls_key;
   std::string log_level = "info";
   std::string log_format = "text";
+  bool allow_proxy = false;
   bool no_compression = false;
   bool check_config = false;
 };
@@ -169,6 +170,7 @@ struct Restore {
   std::optional<std::string> only;
   Caller caller;
   bool replace = false;
+  bool rights = false;
   bool dry_run = false;
 };
 struct EraseIdentity {
@@ -209,7 +211,7 @@ struct Create {
   Caller caller;
   std::string object;
   std::string data;
-  std::string access;
+  std::optional<std::string> access;
   std::string schema;
   std::string min_app_version = "0";
   std::vector<std::string> invite;

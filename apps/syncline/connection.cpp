@@ -64,6 +64,7 @@ void print_peer_warnings(const Caller& caller, const char* kind, const std::stri
 }
 
 void print_hub_warnings(Client& hub, const std::string& url, const Value& source) {
+  if (source.is_null()) return;
   const access::Rules rules = access::Rules::parse(source).take_or_throw();
   const bool needs_hub = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {
     return rule.asks(access::Who::Kind::kGroup) || rule.asks(access::Who::Kind::kRole) ||

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "access/identity.hpp"
+#include "bus/creation_access.hpp"
 #include "crdt/update.hpp"
 #include "object/live_object.hpp"
 #include "syncline/client.hpp"
@@ -24,15 +24,26 @@ Result<UploadOutcome> merge_upload(sync::Syncer& syncer, const DocumentUpload& u
                                    object::LiveObject& live) {
   SYNCLINE_TRY_ASSIGN(complete, has_all_of(live.doc(), upload.update));
   if (complete) return UploadOutcome::kUnchanged;
-  const crdt::StateVector known = live.doc().state_vector();
-  if (known == crdt::StateVector() && access::is_anonymous(live.owner()) &&
-      upload.access != Value("open"))
-    return Error(Code::kConflict, "exists",
-                 "an editor has opened the empty room, so it has the access \"open\" instead of "
-                 "--access: close that editor, wait a minute, and repeat the import");
-  SYNCLINE_TRY_ASSIGN(missing, crdt::diff_update_v1(upload.update, known));
+  SYNCLINE_TRY_ASSIGN(missing, crdt::diff_update_v1(upload.update, live.doc().state_vector()));
   SYNCLINE_TRY(syncer.import(upload.url, std::move(missing)));
   return UploadOutcome::kMerged;
+}
+
+/// Whether `live` may be a room that is open to all, although the upload restricts access.
+bool may_publish(const DocumentUpload& upload, const object::LiveObject& live) {
+  return live.owner().empty() && bus::restricts(upload.access);
+}
+
+void merge_into(sync::Syncer& syncer, const SharedUpload& upload,
+                const sync::Syncer::Object& live) {
+  if (!may_publish(*upload, *live))
+    return finish_upload(syncer, upload, merge_upload(syncer, *upload, *live));
+  syncer.describe(upload->url, [&syncer, upload, live](const Result<Value>& about) {
+    if (!about.ok()) return finish_upload(syncer, upload, about.error());
+    finish_upload(syncer, upload,
+                  bus::is_open_room("", (*about)["access"]) ? bus::open_room_error(upload->url)
+                                                            : merge_upload(syncer, *upload, *live));
+  });
 }
 
 void create_upload(sync::Syncer& syncer, const SharedUpload& upload) {
@@ -44,7 +55,7 @@ void create_upload(sync::Syncer& syncer, const SharedUpload& upload) {
         // A provider or another import created it meanwhile.
         syncer.subscribe(upload->url, [&syncer, upload](const Result<sync::Syncer::Object>& found) {
           if (!found.ok()) return upload->done(found.error());
-          finish_upload(syncer, upload, merge_upload(syncer, *upload, **found));
+          merge_into(syncer, upload, *found);
         });
       });
 }
@@ -55,7 +66,11 @@ void start_upload(sync::Syncer& syncer, DocumentUpload request) {
   const auto upload = std::make_shared<const DocumentUpload>(std::move(request));
   // Looking first saves a resumed import from uploading everything again.
   syncer.subscribe(upload->url, [&syncer, upload](const Result<sync::Syncer::Object>& found) {
-    if (found.ok()) return finish_upload(syncer, upload, merge_upload(syncer, *upload, **found));
+    // A creation replaces a room that an editor has only opened.
+    if (found.ok() && may_publish(*upload, **found) && (*found)->doc().state_vector().empty())
+      return syncer.unsubscribe(
+          upload->url, [&syncer, upload](const Result<void>&) { create_upload(syncer, upload); });
+    if (found.ok()) return merge_into(syncer, upload, *found);
     const Code code = found.error().code();
     if (code != Code::kNotFound && code != Code::kGone) return upload->done(found.error());
     create_upload(syncer, upload);

@@ -134,7 +134,8 @@ Value access_of(const std::string& text, const access::Policy* policy) {
   Warnings repeated;
   return read_json_file(text, repeated, [&](Value source) {
     const access::Rules rules = access::Rules::parse(source).take_or_throw();
-    warn(text, repeated);
+    access::refuse(repeated).or_throw();
+    access::refuse(access::faults_of(rules)).or_throw();
     warn(text, access::warnings_of(rules, policy));
     return source;
   });

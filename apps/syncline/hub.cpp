@@ -72,6 +72,7 @@ server::HubProcessOptions hub_options(const Hub& arguments, const server::Settin
   for (const std::string& origin : arguments.origins)
     options.hub.origins.push_back(
         must_mean([&] { return hub::read_origin(origin).take_or_throw(); }));
+  options.hub.allows_proxy = arguments.allow_proxy;
   options.hub.pages = page_table();
   options.hub.compression = !arguments.no_compression;
   options.hub.logs_requests = log_level_of(arguments.log_level) == log::Level::kDebug;

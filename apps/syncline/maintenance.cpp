@@ -89,6 +89,9 @@ class ObjectDecoder final : private Random {
     files_.add_object(head);
     if (const auto warning = access::version_warning(head.rules); warning && !head.deleted_ms)
       warnings_.push_back(url + ": version 1 of its rules " + *warning);
+    if (!head.deleted_ms)
+      for (const std::string& fault : access::faults_of(head.rules))
+        warnings_.push_back(url + ": " + fault);
     if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));
     return head.deleted_ms ? Result<void>() : outcome(stored::load_state(stored, *this));
   }
@@ -263,8 +266,11 @@ int run(const Backup& arguments) {
 
 int run(const Restore& arguments) {
   if (arguments.only) return restore_objects(arguments);
-  if (const auto nats = cluster_to_maintain(arguments.cluster))
-    return restore_cluster(*nats, arguments.file);
+  if (const auto nats = cluster_to_maintain(arguments.cluster)) {
+    const int status = restore_cluster(*nats, arguments.file);
+    note_restored_rights();
+    return status;
+  }
   const std::string backup = adapters::find_database(arguments.file).take_or_throw();
   ObjectDecoder decoder;
   const auto decode = [&](const std::string& url, const storage::Stored& stored) -> Result<void> {
@@ -281,9 +287,8 @@ int run(const Restore& arguments) {
   print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
         arguments.data + "\n");
   if (output_is_terminal()) note("source: " + backup);
-  if (restored.previous.empty()) return kDone;
-  note("the previous database is kept as " + restored.previous +
-       "; owners and access rules are now those of the backup, so review them");
+  if (!restored.previous.empty()) note("the previous database is kept as " + restored.previous);
+  note_restored_rights();
   return kDone;
 }
 

@@ -92,12 +92,13 @@ int run(const Create& arguments) {
   const std::string url = object_url(arguments.object);
   const Value data = untagged(json_of("--data", arguments.data), arguments.base64);
   if (!data.is_object()) throw Usage{"--data must be a JSON object, such as {\"title\":\"Plan\"}"};
-  const CreateOptions options{.access = access_to_have(arguments.access),
-                              .invite = identities_of(arguments.invite),
-                              .schema = schema_of(arguments.schema),
-                              .typed_forms = !arguments.no_typed,
-                              .min_app_version = min_app_version_of(arguments.min_app_version),
-                              .members = first_members(arguments.members)};
+  const CreateOptions options{
+      .access = arguments.access ? access_to_have(*arguments.access) : Value(),
+      .invite = identities_of(arguments.invite),
+      .schema = schema_of(arguments.schema),
+      .typed_forms = !arguments.no_typed,
+      .min_app_version = min_app_version_of(arguments.min_app_version),
+      .members = first_members(arguments.members)};
   const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);

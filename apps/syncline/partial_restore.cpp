@@ -56,6 +56,7 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
     Value::Array files;
     for (const auto& [id, parts] : source_.attachments.files) files.emplace_back(id);
     return Value::object({{"replace", source_.arguments.replace},
+                          {"rights", source_.arguments.rights},
                           {"dry_run", source_.arguments.dry_run},
                           {"files", std::move(files)}});
   }
@@ -82,6 +83,9 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
   }
 
   void begun(const Value& reply) {
+    if (reply.find("keeps_rights") == nullptr)
+      return done_(Error(Code::kUnavailable, bus::kUpgrading,
+                         "a hub of 0.7 would restore its former rights too: upgrade that hub"));
     if (source_.arguments.dry_run || reply["outcome"] == Value("unchanged")) return done_(reply);
     report_ = reply;
     const RestorePlan::Attachments& attachments = source_.attachments;
@@ -174,6 +178,7 @@ class BulkRestore final : public BulkRun {
     if (!reply.ok()) return reply.error();
     const std::string& outcome = (*reply)["outcome"].string();
     outcomes_.insert(outcome);
+    if (outcome != "unchanged" && (*reply)["keeps_rights"] == Value(false)) has_old_rights_ = true;
     const std::string changed = joined((*reply)["changed"]);
     if (outcome == "replaced" || (arguments_.dry_run && outcome == "created"))
       show(urls_[index] + ":" + tense() + outcome +
@@ -194,6 +199,11 @@ class BulkRestore final : public BulkRun {
            count("unchanged") + " unchanged";
   }
 
+  void show_summary(const std::string& line) override {
+    BulkRun::show_summary(line);
+    if (has_old_rights_ && !arguments_.dry_run) note_restored_rights();
+  }
+
   std::string progress_detail() const override {
     return ", " + std::to_string(sent_bytes_ >> 20) + " MiB sent";
   }
@@ -208,6 +218,7 @@ class BulkRestore final : public BulkRun {
   std::size_t open_bytes_ = 0;
   std::atomic<std::uint64_t> sent_bytes_ = 0;
   std::multiset<std::string> outcomes_;
+  bool has_old_rights_ = false;
 };
 
 /// Keeps the backup's deleted objects deleted.
@@ -256,6 +267,13 @@ class TombstoneSender final : public BulkRun {
 };
 
 }  // namespace
+
+void note_restored_rights() {
+  note(
+      "the backup's owners, rules, members and kicks are in force again, so later kicks are "
+      "undone: "
+      "find them in the audit trail, and repeat them (docs/guides/runbook.md)");
+}
 
 adapters::KeySelection select_objects(const std::string& pattern) {
   // An unset shell variable must not select every object.

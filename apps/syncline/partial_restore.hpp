@@ -46,4 +46,7 @@ struct RestorePlan {
 /// Prints a summary, and returns the exit status.
 int send_objects(const Restore& arguments, const std::string& backup, const RestorePlan& plan);
 
+/// Tells the operator that restored objects have their former rights.
+void note_restored_rights();
+
 }  // namespace syncline::command

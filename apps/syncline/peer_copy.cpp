@@ -31,7 +31,7 @@ int run_for_peer(const Rejected& arguments) {
       ask_peer(arguments.caller, "rejected", Value::object({{"url", url}, {"action", action}}));
   if (changes.items().empty()) note(url + " has no rejected edits");
   if (!changes.items().empty() && (arguments.resume || arguments.discard))
-    note(arguments.resume ? "wrote these edits again" : "dropped these edits");
+    note(arguments.resume ? "wrote these edits again" : "discarded these edits");
   if (!changes.items().empty())
     print(json_text(
         Value::object({{"url", url}, {"reason", "denied"}, {"changes", std::move(changes)}}),

@@ -48,7 +48,7 @@ class BulkMigration final : public BulkRun {
             return report([this, index, about] { return finish(index, about.error()); });
           const auto own = (*about)["min_app_version"].as<std::uint64_t>();
           const auto given = request_.min_app_version.as<std::uint64_t>();
-          if (own > given || (only_older_ && own == given))
+          if ((own > given && given > 0) || (only_older_ && own == given))
             return report([this] { return skip(); });
           // The epoch keeps this request from undoing a newer migration that has come in between.
           migrate(syncer, index, (*about)["epoch"].as<std::uint64_t>(), report);

@@ -133,7 +133,7 @@ int run(const Import& arguments) {
   std::optional<Format> format;
   if (!arguments.format.empty()) format = format_of(arguments.format);
   const CreateOptions options{
-      .access = access_to_have(arguments.access.empty() ? "owner" : arguments.access),
+      .access = arguments.access.empty() ? Value() : access_to_have(arguments.access),
       .typed_forms = arguments.typed};
   const Bytes content = read_file(arguments.file);
   const StillWorking progress("importing " + arguments.file);

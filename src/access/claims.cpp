@@ -106,21 +106,16 @@ Result<std::int64_t> read_lifetime(const Value& payload, std::int64_t now_ms) {
   if (!payload.is_object()) return wrong("has a payload that is not a JSON object");
   SYNCLINE_TRY_ASSIGN(begins, read_date(payload, "nbf", now_ms));
   if (now_ms + kClockSkewMs < begins) return wrong("is not valid yet");
-  SYNCLINE_TRY_ASSIGN(ends, read_date(payload, "exp", Verified().until_ms));
+  if (payload.find("exp") == nullptr) return wrong("has no expiry (\"exp\")");
+  SYNCLINE_TRY_ASSIGN(ends, read_date(payload, "exp", 0));
   if (now_ms >= ends) return wrong("has expired");
+  if (ends > kPlausibleExpiryMs)
+    return wrong("has an expiry (\"exp\") in milliseconds, not in seconds");
   return ends;
-}
-
-const char* why_endless(std::int64_t until_ms) {
-  if (until_ms == Verified().until_ms) return "has no expiry (\"exp\")";
-  return until_ms > kPlausibleExpiryMs ? "has an expiry (\"exp\") in milliseconds, not in seconds"
-                                       : nullptr;
 }
 
 Result<void> limit_lifetime(const Value& payload, std::int64_t now_ms, std::int64_t max_age_ms,
                             Verified& who) {
-  if (const char* const why = why_endless(who.until_ms))
-    return wrong(std::string(why) + ", which auth.max_token_age does not allow");
   const std::int64_t latest_start = now_ms + kClockSkewMs;
   SYNCLINE_TRY_ASSIGN(issued, read_date(payload, "iat", latest_start + 1));
   if (issued > latest_start) {

@@ -21,12 +21,10 @@ namespace syncline::access {
 /// a claim that cannot be read.
 Result<Verified> read_claims(const Value& payload, std::int64_t now_ms);
 
-/// Checks `nbf` and `exp`, and returns when the token expires. Error: kUnauthenticated.
+/// Checks `nbf`, requires `exp`, and returns when the token expires. Error: kUnauthenticated.
 Result<std::int64_t> read_lifetime(const Value& payload, std::int64_t now_ms);
-/// Says why a token that ends at `until_ms` never expires, as in "has no exp"; null if it does.
-const char* why_endless(std::int64_t until_ms);
 /// Ends `who` at most `max_age_ms` after the token's `iat`. kUnauthenticated if that has passed,
-/// if the token never expires, or if it has no `iat` and lasts longer than that.
+/// or if the token has no `iat` and lasts longer than that.
 Result<void> limit_lifetime(const Value& payload, std::int64_t now_ms, std::int64_t max_age_ms,
                             Verified& who);
 

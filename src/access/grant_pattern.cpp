@@ -73,6 +73,19 @@ Result<GrantPattern> GrantPattern::parse(std::string_view text) {
   // The scheme and the authority ignore case, so two tenants could share them.
   if (parts.size() != pattern.placeholders_.size() + 1)
     return Error(Code::kMalformed, "a placeholder must stand in the path or the room name");
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const std::string_view before =
+        std::string_view(parts[i - 1]).substr(parts[i - 1].rfind('/') + 1);
+    const std::string_view after = std::string_view(parts[i]).substr(0, parts[i].find('/'));
+    const bool meets_next = i + 1 < parts.size() && after.size() == parts[i].size();
+    if (meets_next || before.find('*') != before.npos || after.find('*') != after.npos)
+      return Error(Code::kMalformed,
+                   "a placeholder shares its segment with a wildcard or another placeholder, so "
+                   "\"acme\" could reach the objects of \"acme2\": put a slash between them");
+    if (parts[i - 1].ends_with("**/"))
+      return Error(Code::kMalformed,
+                   "a placeholder follows **, so its value could match any folder of another user");
+  }
   pattern.start_ = std::move(parts.front());
   for (std::size_t i = 1; i < parts.size(); ++i)
     pattern.placeholders_[i - 1].then = std::move(parts[i]);

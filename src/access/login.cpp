@@ -216,6 +216,11 @@ Result<Verified> Login::read(const Value& payload, std::int64_t now_ms,
   SYNCLINE_TRY_ASSIGN(until_ms, read_lifetime(payload, now_ms));
   SYNCLINE_TRY(require_claim(payload, "iss", "issuer", issuers_));
   SYNCLINE_TRY(require_claim(payload, "aud", "audience", audiences_));
+  // RFC 7519, section 4.1.3.
+  if (const Value* const audience = payload.find("aud"); audience != nullptr && audiences_.empty())
+    return Error(Code::kUnauthenticated, "the token has the audience " +
+                                             encoding::write_json_short(*audience) +
+                                             ", but auth.audience is not set");
   SYNCLINE_TRY(check_required_claims(payload));
   SYNCLINE_TRY_ASSIGN(identity, read_identity(payload));
 
@@ -250,15 +255,6 @@ Value Login::claims_for(std::string_view url, const Value& claims) const {
   for (const ConfiguredGrant& configured : grants_)
     configured.object.copy_claims_for(url, claims, needed);
   return needed;
-}
-
-std::vector<std::string> Login::warnings() const {
-  std::vector<std::string> out;
-  if (issuers_.empty() && audiences_.empty() && required_.empty())
-    out.emplace_back(
-        "auth has neither issuer nor audience: the hub accepts every token that these keys sign, "
-        "even one for another application");
-  return out;
 }
 
 }  // namespace syncline::access

@@ -37,6 +37,7 @@ class Login {
   Result<Verified> read(const Value& payload, std::int64_t now_ms, const Policy& policy) const;
 
   const std::string& domain() const { return domain_; }
+  bool has_issuer() const { return !issuers_.empty(); }
   bool has_grants() const { return !grants_.empty(); }
   /// Adds the configured grants of `identity`, whose groups and roles are those in `token`.
   /// `claims` fills the placeholders. Errors: those of GrantPattern::expand().
@@ -44,9 +45,6 @@ class Login {
                           const Policy& policy) const;
   /// Returns the part of `claims` that add_grants() needs to find the role on `url`.
   Value claims_for(std::string_view url, const Value& claims) const;
-
-  /// Describes valid settings that are probably mistakes.
-  std::vector<std::string> warnings() const;
 
  private:
   struct ConfiguredGrant {
@@ -67,6 +65,7 @@ class Login {
 
   /// Empty: not checked.
   std::vector<std::string> issuers_;
+  /// Empty: a token must have no audience.
   std::vector<std::string> audiences_;
   std::vector<RequiredClaim> required_;
   std::string domain_ = "local";

@@ -523,4 +523,9 @@ void add_version(Value& access) {
   if (access.is_object() && access.find("version") == nullptr) access.set("version", 2);
 }
 
+void complete_new_rules(Value& access, bool has_token) {
+  if (access.is_null()) access = has_token ? "members" : "owner";
+  add_version(access);
+}
+
 }  // namespace syncline::access

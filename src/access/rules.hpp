@@ -204,5 +204,8 @@ class Rules {
 
 /// Adds `"version": 2` to a submitted rule set that has none. A hub of 0.7 would take it for 1.
 void add_version(Value& access);
+/// The same for the rules of a new object. Null becomes the host's default: "members" if the
+/// creator has a token, and otherwise "owner".
+void complete_new_rules(Value& access, bool has_token);
 
 }  // namespace syncline::access

@@ -5,6 +5,7 @@
 
 #include "access/authorship.hpp"
 #include "access/tuning.hpp"
+#include "base/fnv.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::access {
@@ -55,8 +56,7 @@ Bytes key_of_sight(const PathVerdict& reads, const Selection& selection) {
 }
 
 ViewMark mark_of_key(const Bytes& key, bool selects) {
-  std::uint32_t hash = 0x811c9dc5;  // FNV-1a
-  for (const std::uint8_t byte : key) hash = (hash ^ byte) * 0x01000193U;
+  const std::uint32_t hash = fnv1a(key);
   return kFirstViewMark + (selects ? hash | 1U : hash & ~1U);
 }
 

@@ -51,8 +51,8 @@ inline constexpr std::size_t kFilterGlobBytesMax = 128;
 /// rejected.
 inline constexpr std::int64_t kClockSkewMs = 30'000;
 
-/// An `exp` beyond this, the year 5138, was written in milliseconds. Past it: a warning, or a
-/// rejection with `max_token_age`.
+/// An `exp` beyond this, the year 5138, was written in milliseconds. Past it: the token is
+/// rejected.
 inline constexpr std::int64_t kPlausibleExpiryMs = 100'000'000'000'000;
 /// Grants that one configured grant makes from claims that are lists. Past it: the token is
 /// rejected.

@@ -26,9 +26,18 @@ constexpr const char* kStraySpace = "has a leading or trailing space; remove it"
 
 class WarningList {
  public:
+  enum class Holds : bool { kAll, kFaults };
+
+  explicit WarningList(Holds holds = Holds::kAll) : holds_(holds) {}
+
+  /// Adds a fault.
   void add(const std::string& where, const Value& value, const Problem& problem) {
     if (!problem || ++count_ > kWarningsMax) return;
     list_.push_back(where + ": " + encoding::write_json_short(value) + " " + *problem);
+  }
+  /// Adds a problem of a rule that may work as its author means it to.
+  void add_doubt(const std::string& where, const Value& value, const Problem& problem) {
+    if (holds_ == Holds::kAll) add(where, value, problem);
   }
   Warnings take() {
     if (count_ > kWarningsMax)
@@ -37,6 +46,7 @@ class WarningList {
   }
 
  private:
+  const Holds holds_;
   Warnings list_;
   std::size_t count_ = 0;
 };
@@ -65,16 +75,33 @@ Problem path_problem(const std::string& path) {
   for (const std::string& step : parse_pointer(path)) {
     if (step.empty()) return "has a double slash and matches only the empty key \"\"; remove one";
     if (has_stray_space(step)) return "has a key with a leading or trailing space; remove it";
-    // Longer numbers are more likely keys, such as years and ids.
-    if (step.size() <= 2 && step.find_first_not_of("0123456789") == std::string::npos)
-      return "matches the map key \"" + step + "\" but no list element; use * for list elements";
   }
   return std::nullopt;
+}
+
+bool is_number(const std::string& step) {
+  return !step.empty() && step.find_first_not_of("0123456789") == std::string::npos;
+}
+
+Problem index_problem(const std::string& path) {
+  for (const std::string& step : parse_pointer(path))
+    // Longer numbers are more likely keys, such as years and ids.
+    if (step.size() <= 2 && is_number(step))
+      return "matches the map key \"" + step + "\" but no list element; use * for list elements";
+  return std::nullopt;
+}
+
+void check_path(const std::string& where, const std::string& shown, const std::string& path,
+                WarningList& out) {
+  const Problem fault = path_problem(path);
+  fault ? out.add(where, shown, fault) : out.add_doubt(where, shown, index_problem(path));
 }
 
 Problem root_problem(const std::string& root) {
   if (root == "*") return std::nullopt;
   if (root.starts_with('/')) return "looks like a path; use path, or remove the slash";
+  for (const char* const kind : {":map", ":array", ":text", ":xml"})
+    if (root.ends_with(kind)) return "has a kind; write only the root's name";
   return name_problem(root);
 }
 
@@ -122,11 +149,13 @@ void check_subject(const Who& who, const Rule& rule, const Policy* policy, const
   const bool group = who.kind == Who::Kind::kGroup;
   if (policy != nullptr && (group ? policy->groups() : policy->roles()).contains(who.text)) return;
   const std::string kind = group ? "group" : "role";
-  Problem problem = name_problem(who.text);
-  if (!problem && policy != nullptr)
-    problem = "is not defined in the hub's configuration and matches only tokens that list it; " +
-              ("check the spelling or define the " + kind);
-  out.add(where, kind + ":" + who.text, problem);
+  if (const Problem problem = name_problem(who.text))
+    out.add(where, kind + ":" + who.text, problem);
+  else if (policy != nullptr)
+    out.add_doubt(
+        where, kind + ":" + who.text,
+        "is not defined in the hub's configuration and matches only tokens that list it; " +
+            ("check the spelling or define the " + kind));
 }
 
 /// A quoted number may equal a string, such as an ID, but is no bound for numbers.
@@ -231,8 +260,12 @@ void check_condition(const Rule& rule, const std::string& where, WarningList& ou
     return;
   for (const DataPointer& at : rule.when->pointers())
     if (rule.covers_root("data") && std::ranges::count(rule.patterns, at.steps()) > 0)
-      out.add(where, at.text(),
-              "reads the value before a change; use \"new\" to test the written value");
+      out.add_doubt(where, at.text(),
+                    "reads the value before a change; use \"new\" to test the written value");
+}
+
+bool names_number(const Pattern& path) {
+  return path.fixed_steps() == path.keys().size() && std::ranges::any_of(path.keys(), is_number);
 }
 
 /// Compares the rules with the values that their pointers find.
@@ -244,6 +277,19 @@ class DataCheck {
     if (std::ranges::none_of(rules.rules(), &Rule::reads_data)) return {};
     DataCheck data(doc, values);
     for (const Rule& rule : rules.rules()) data.check(rule);
+    return data.out_.take();
+  }
+
+  /// Finds the paths that name an element of one of the document's lists by its index.
+  static Warnings find_indexes(const Rules& rules, const crdt::Doc& doc) {
+    DataCheck data(doc, Values::kLeftOut);
+    for (const Rule& rule : rules.rules())
+      for (std::size_t i = 0; i < rule.paths.size(); ++i)
+        if (rule.covers_root("data") && names_number(rule.patterns[i]) &&
+            data.first_problem(data.data_, rule.patterns[i], 0,
+                               [](const Stored&) { return Problem(); }))
+          data.out_.add("rule " + std::to_string(rule.number) + ", path", rule.paths[i],
+                        "leads into a list by an index and never matches; use * for list elements");
     return data.out_.take();
   }
 
@@ -363,7 +409,12 @@ Problem unread_subscriber_problem(const Rules& rules, const Who& who) {
 }
 
 void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
-  out.add("version", 1, version_warning(rules));
+  out.add_doubt("version", 1, version_warning(rules));
+  // With a rule for reading a part, `subscribe` is how a client gets that part.
+  const bool names_readers =
+      !rules.reads_parts() && std::ranges::any_of(rules.rules(), [](const Rule& rule) {
+        return rule.effect == Effect::kAllow && rule.actions.contains(Action::kRead);
+      });
   for (const Rule& rule : rules.rules()) {
     const std::string where = "rule " + std::to_string(rule.number) + ", ";
     for (const std::string& method : rule.methods)
@@ -372,13 +423,16 @@ void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
     // A hub-wide rule grants nothing.
     if (rule.effect == Effect::kAllow && rule.actions.contains(Action::kSubscribe) &&
         !rule.actions.contains(Action::kRead) && (policy == nullptr || &policy->rules() != &rules))
-      for (const Who& who : rule.who)
-        out.add(where + "actions", "subscribe", unread_subscriber_problem(rules, who));
-    for (const std::string& path : rule.paths) out.add(where + "path", path, path_problem(path));
+      for (const Who& who : rule.who) {
+        const Problem problem = unread_subscriber_problem(rules, who);
+        names_readers ? out.add(where + "actions", "subscribe", problem)
+                      : out.add_doubt(where + "actions", "subscribe", problem);
+      }
+    for (const std::string& path : rule.paths) check_path(where + "path", path, path, out);
     out.add(where + "root", rule.root, root_problem(rule.root));
     if (rule.when) check_condition(rule, where + "when", out);
     for (const DataPointer& at : rule.pointers())
-      out.add(where + "pointer", at.text(), path_problem(at.text().substr(kDataPrefix.size())));
+      check_path(where + "pointer", at.text(), at.text().substr(kDataPrefix.size()), out);
   }
 }
 
@@ -390,7 +444,40 @@ void check_members(const Policy::Members& lists, const std::string& field, Warni
   }
 }
 
+void check_policy(const Policy& policy, WarningList& out) {
+  check_members(policy.groups(), "groups", out);
+  check_members(policy.roles(), "roles", out);
+  check_rules(policy.rules(), &policy, out);
+}
+
 }  // namespace
+
+Result<void> refuse(const Warnings& faults) {
+  if (faults.empty()) return {};
+  return Error(Code::kMalformed, "ineffective_rule", faults.front());
+}
+
+Warnings faults_of(const Rules& rules) {
+  WarningList out(WarningList::Holds::kFaults);
+  check_rules(rules, nullptr, out);
+  return out.take();
+}
+
+Warnings faults_of(const Policy& policy) {
+  WarningList out(WarningList::Holds::kFaults);
+  check_policy(policy, out);
+  return out.take();
+}
+
+bool may_name_index(const Rules& rules) {
+  return std::ranges::any_of(rules.rules(), [](const Rule& rule) {
+    return std::ranges::any_of(rule.patterns, names_number);
+  });
+}
+
+Warnings index_faults_of(const Rules& rules, const crdt::Doc& doc) {
+  return DataCheck::find_indexes(rules, doc);
+}
 
 std::optional<std::string> version_warning(const Rules& rules) {
   const Rule* const rule = rules.version() == 1 ? rules.find_version_dependent() : nullptr;
@@ -416,9 +503,7 @@ void log_data_warnings(std::string_view url, const Rules& rules, const crdt::Doc
 
 Warnings warnings_of(const Policy& policy) {
   WarningList out;
-  check_members(policy.groups(), "groups", out);
-  check_members(policy.roles(), "roles", out);
-  check_rules(policy.rules(), &policy, out);
+  check_policy(policy, out);
   return out.take();
 }
 

@@ -1,7 +1,7 @@
 // Finds parts of valid rule sets that cannot match, or that almost certainly contain a typo.
 //
-// A deny rule that never matches leaves the object unprotected. Such rules stay valid, because
-// stored objects may have them, so they are reported as warnings.
+// A deny rule that never matches leaves the object unprotected, so a new set with such a *fault* is
+// refused. Stored sets stay valid, and their faults are among their warnings.
 #pragma once
 
 #include <optional>
@@ -17,6 +17,16 @@ namespace syncline::access {
 /// One line of text each, which names the rule, the field and the value. A long list is cut short,
 /// and its last entry says so.
 using Warnings = std::vector<std::string>;
+
+Warnings faults_of(const Rules& rules);
+/// Those of a hub's own rules and of the members of its groups and roles.
+Warnings faults_of(const Policy& policy);
+/// A number in a path is a fault only where `doc` has a list. Thread: the document's.
+Warnings index_faults_of(const Rules& rules, const crdt::Doc& doc);
+/// False if index_faults_of() finds none in any document.
+bool may_name_index(const Rules& rules);
+/// Fails with kMalformed "ineffective_rule" and the first of `faults`, if there is one.
+Result<void> refuse(const Warnings& faults);
 
 /// Checks an object's rules. Groups and roles are looked up in `policy`, unless it is null.
 Warnings warnings_of(const Rules& rules, const Policy* policy);

@@ -39,4 +39,12 @@ const Value& rules_in(const Value& access) {
   return members_in(access) != nullptr ? *inner.find("access") : inner;
 }
 
+Error open_room_error(const std::string& url) {
+  return {
+      Code::kConflict, "open_room",
+      url +
+          " is a Yjs room that is open to all: give it an owner with transfer, which with tokens "
+          "needs an admin, and then restrict it with setAccess (set_access, `syncline access`)"};
+}
+
 }  // namespace syncline::bus

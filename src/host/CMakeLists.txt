@@ -12,7 +12,6 @@ syncline_layer(host SOURCES
   host.cpp
   intake.cpp
   issued_links.cpp
-  logins.cpp
   loopback_connector.cpp
   quota_gate.cpp
   quota_settings.cpp

@@ -120,12 +120,6 @@ Result<void> check_download_name(std::string_view name) {
                                      " bytes of UTF-8");
 }
 
-Bytes draw_link_secret(Random& random) {
-  Bytes secret(tuning::kLinkSecretBytes);
-  for (std::uint8_t& byte : secret) byte = static_cast<std::uint8_t>(random.next());
-  return secret;
-}
-
 void FileLinks::configure(Bytes secret, Hmac hmac) {
   secret_ = std::move(secret);
   hmac_ = hmac;

@@ -25,8 +25,6 @@ struct LinkedFile {
 /// Checks the name under which a browser is to save a file. Errors: kMalformed.
 Result<void> check_download_name(std::string_view name);
 
-Bytes draw_link_secret(Random& random);
-
 /// Thread: its host's executor.
 class FileLinks {
  public:

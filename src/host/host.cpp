@@ -37,7 +37,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       random_(random),
       rejections_(executor, "sync"),
       brake_(executor, clock),
-      logins_(executor, options.verifier ? *options.verifier : local_),
+      logins_(options.verifier ? *options.verifier : local_),
       links_(clock, options.verifier ? *options.verifier : local_, options.policy),
       bus_(options.shard, options.group ? options.group->size() : 1),
       audit_(options.audits ? std::make_unique<Audit>(executor, bus_) : nullptr),

@@ -1,27 +1,28 @@
-// Logins: verifies the credentials that clients present, and keeps an operator informed of them.
+// Logins: verifies the credentials that clients present, and counts the rejected ones.
 #pragma once
 
 #include <cstdint>
 
 #include "access/verifier.hpp"
-#include "base/log_throttle.hpp"
 
 namespace syncline::host {
 
-/// Thread: its executor.
+/// Thread: its host's executor.
 class Logins {
  public:
-  /// The references must outlive it.
-  Logins(Executor& executor, const access::Verifier& verifier)
-      : verifier_(verifier), log_(executor, "auth") {}
+  /// `verifier` must outlive it.
+  explicit Logins(const access::Verifier& verifier) : verifier_(verifier) {}
 
-  /// As Verifier::verify(). Counts a rejection, and warns of a token that never expires.
-  Result<access::Verified> verify(const access::Claim& claim);
+  /// As Verifier::verify().
+  Result<access::Verified> verify(const access::Claim& claim) {
+    Result<access::Verified> who = verifier_.verify(claim);
+    if (!who.ok()) ++rejected_;
+    return who;
+  }
   std::uint64_t rejected() const { return rejected_; }
 
  private:
   const access::Verifier& verifier_;
-  log::Throttle log_;
   std::uint64_t rejected_ = 0;
 };
 

@@ -296,7 +296,7 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           message.takes_partial = takes_partial_;
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
-          access::add_version(bus::rules_in(message.access));
+          access::complete_new_rules(bus::rules_in(message.access), who_.token != nullptr);
           ask_object(std::move(body), Asked::Kind::kFollow);
         } else if constexpr (bus::ObjectRequest<M>) {
           if constexpr (std::is_same_v<M, bus::SetAccess>) access::add_version(message.access);

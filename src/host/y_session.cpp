@@ -12,6 +12,7 @@
 #include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
 #include "room/members/presence.hpp"
+#include "room/protected_marks.hpp"
 
 namespace syncline::host {
 namespace {
@@ -284,6 +285,7 @@ void YSession::deliver(const bus::Message& message) {
   } else if (const auto* rejected = std::get_if<bus::Refused>(&message.body)) {
     warn({rejected->code, rejected->reason, rejected->message});
   } else if (const auto* changed = std::get_if<bus::Changed>(&message.body)) {
+    mark_copy(changed->access, changed->owner);
     learn_rights(changed->may_write);
   } else if (const auto* lacks = std::get_if<bus::Lacks>(&message.body)) {
     send(y::encode_sync(y::Sync::kStep1, lacks->state_vector));
@@ -348,9 +350,20 @@ void YSession::send_state(const bus::Subscribed& subscribed, bool with_step1) {
   const SharedBytes state = outlet_.share_state(subscribed.missing.at(0).update);
   // The client's answer to our step 1 must not delay its answer to the probe.
   const bool probes = YTransfer::is_large(*state);
-  if (probes) transfer_.send_state(state);
+  const auto send_marked_state = [&] {
+    lineage_ = room::lineage_of(subscribed.position.incarnation, subscribed.durable);
+    mark_copy(subscribed.access, subscribed.owner);
+    transfer_.send_state(state);
+  };
+  if (probes) send_marked_state();
   if (with_step1) send(y::encode_sync(y::Sync::kStep1, subscribed.state_vector));
-  if (!probes) transfer_.send_state(state);
+  if (!probes) send_marked_state();
+}
+
+void YSession::mark_copy(const Value& access, const std::string& owner) {
+  if (request_.url.starts_with("yjs://local/") && access != Value("open") &&
+      std::exchange(marked_owner_, owner) != owner)
+    send(y::encode_sync(y::Sync::kUpdate, room::protected_marks(request_.url, owner, lineage_)));
 }
 
 void YSession::learn_rights(std::string_view may_write) {

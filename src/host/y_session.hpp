@@ -86,6 +86,9 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void answered(const bus::Body& answer);
   void replay_early();
   void send_state(const bus::Subscribed& subscribed, bool with_step1);
+  /// Sends room::protected_marks() once for each owner, if a Yjs client could create the object
+  /// with wider rights.
+  void mark_copy(const Value& access, const std::string& owner);
   void learn_rights(std::string_view may_write);
   void refused(const bus::UpdateRefused& refused);
   /// Closes a client whose edits cannot be stored, so that its user does not type on.
@@ -120,6 +123,8 @@ class YSession final : public Session, private transport::ConnectionEvents {
   bool connected_ = true;
   /// What the room was last told in a Flow message.
   bool congested_ = false;
+  std::string lineage_;
+  std::optional<std::string> marked_owner_;
   std::optional<bool> writes_;
   bus::RequestId last_request_ = 0;
   std::size_t open_requests_ = 0;

@@ -143,6 +143,18 @@ std::optional<std::string> foreign_page(const transport::Headers& headers,
   return unless_listed(*origin, origins);
 }
 
+std::optional<std::string> proxied(const transport::Request& request) {
+  // Unless it is told otherwise, nginx adds no header, but speaks HTTP/1.0.
+  std::string sign = request.minor_version == 0 ? "HTTP/1.0" : "";
+  for (const char* const name : {"Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host",
+                                 "X-Forwarded-Prefix", "X-Forwarded-Proto", "X-Real-IP"})
+    if (request.headers.find(name)) sign = name;
+  if (sign.empty()) return std::nullopt;
+  return "the request has come through a proxy (" + sign +
+         "), and this hub has no authentication: start it with --auth, or with --allow-proxy if "
+         "the proxy's users may all do everything";
+}
+
 Result<RoomName> parse_room(std::string_view encoded) {
   const std::string name = bus::decode_room_name(encoded);
   SYNCLINE_TRY_ASSIGN(url, bus::room_url(name));

@@ -35,6 +35,10 @@ std::optional<std::string> turned_away(const transport::Headers& headers,
 std::optional<std::string> foreign_page(const transport::Headers& headers,
                                         std::span<const std::string> origins);
 
+/// Why a hub without authentication takes a request for one that a proxy has passed on; nullopt if
+/// nothing shows that.
+std::optional<std::string> proxied(const transport::Request& request);
+
 /// What a `/y/ROOM` path asks for.
 struct RoomName {
   /// The object in canonical form.

@@ -101,8 +101,9 @@ Result<void> Hub::start(std::vector<Hub*> others) {
   if (host_.rooms().ports().replicator != nullptr) {
     log::info("hub", "every program on this machine that connects acts as this peer");
   } else if (open) {
-    log::warning("hub",
-                 "no authentication: clients can claim any identity; use --auth to require tokens");
+    log::warning(
+        "hub",
+        "no authentication: clients can claim any identity; a hub with --auth requires tokens");
   } else if (!server_.loopback_only() && !options_.certificate_end_ms) {
     log::warning("hub",
                  "nothing is encrypted on this port, including tokens: use --tls-cert and "
@@ -125,7 +126,8 @@ std::optional<std::string> Hub::turned_away(const transport::Headers& headers) c
 }
 
 std::optional<Response> Hub::reject_origin(const Request& request) {
-  const std::optional<std::string> why = turned_away(request.headers);
+  std::optional<std::string> why = turned_away(request.headers);
+  if (!why && host_.believes_everybody() && !options_.allows_proxy) why = proxied(request);
   if (!why) return std::nullopt;
   const Error error(Code::kDenied, *why);
   log_rejection(rejections_, request, error);

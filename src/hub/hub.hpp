@@ -33,6 +33,8 @@ struct HubOptions {
   std::map<std::string, Page> pages = {};
   /// Origins whose pages may connect besides those of this machine, or, with tokens, of this hub.
   std::vector<std::string> origins = {};
+  /// Whether a host that believes everybody accepts requests that have come through a proxy.
+  bool allows_proxy = false;
   Limits limits = {};
   /// Returns when the port's TLS certificate expires, in milliseconds since 1970. Null without TLS.
   /// Only the hub that listens calls it.

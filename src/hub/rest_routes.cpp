@@ -128,7 +128,7 @@ Result<void> run_query(RestCall& call, const RestRequest& request) {
 }
 
 Result<bus::Create> creation_options(const std::string& url, const Value& fields) {
-  bus::Create options{.request = kRequest, .url = url};
+  bus::Create options{.request = kRequest, .url = url, .access = {}};
   if (const Value* const access = fields.find("access")) options.access = *access;
   if (const Value* const schema = fields.find("schema")) options.schema = *schema;
   SYNCLINE_TRY_ASSIGN(durable, field<bool>(fields, "durable", true));
@@ -154,7 +154,8 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(options, creation_options(url, fields));
   SYNCLINE_TRY_ASSIGN(data, field<Value>(fields, "data", Value::object()));
   RestWarnings warnings(url);
-  warnings.check_rules(options.access, text_of(request.http.body), "access", call.policy());
+  SYNCLINE_TRY(
+      warnings.check_rules(options.access, text_of(request.http.body), "access", call.policy()));
   warnings.check_schema(options.schema);
   call.warn(std::move(warnings));
   crdt::Doc doc({.client = object::draw_client_id(call.random()), .cleanup = false});
@@ -166,7 +167,7 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(version, field<Value>(fields, "min_app_version", Value(0)));
   SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(version));
   SYNCLINE_TRY_ASSIGN(members, field<Value>(fields, "members", Value()));
-  access::add_version(options.access);
+  access::complete_new_rules(options.access, call.caller().token != nullptr);
   options.access = bus::creation_access(std::move(options.access), minimum, std::move(members));
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
@@ -305,7 +306,7 @@ Result<void> unset(RestCall& call, const RestRequest& request) {
 Result<void> set_access(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(rules, request.json());
   RestWarnings warnings(request.url);
-  warnings.check_rules(rules, text_of(request.http.body), {}, call.policy());
+  SYNCLINE_TRY(warnings.check_rules(rules, text_of(request.http.body), {}, call.policy()));
   call.warn(std::move(warnings));
   access::add_version(rules);
   return write(call, request,

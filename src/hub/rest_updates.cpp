@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "access/rules.hpp"
+#include "bus/creation_access.hpp"
 #include "crdt/pending_structs.hpp"
 #include "crdt/update.hpp"
 #include "encoding/json.hpp"
@@ -67,15 +69,31 @@ Result<Bytes> trimmed_state(const Bytes& update, const Error& rejection) {
   return crdt::encode_update_v1(*decoded);
 }
 
+/// Merges into an object that exists, unless that would publish what ?access= restricts.
+void merge_unless_open(RestCall& call, const RestRequest& request, const SharedBytes& update) {
+  if (request.query("access", "open") == "open") return merge_update(call, request, update);
+  call.send(bus::Describe{.request = RoomClient::kRequest, .url = request.url}, nullptr,
+            [&call, &request, update](const Result<bus::Body>& reply) {
+              if (!reply.ok()) return call.fail(reply.error());
+              const Value& about = std::get<bus::ValueReply>(*reply).value;
+              if (bus::is_open_room(about["owner"].string(), about["access"]))
+                return call.fail(bus::open_room_error(request.url));
+              merge_update(call, request, update);
+            });
+}
+
 void create_or_merge(RestCall& call, const RestRequest& request, const SharedBytes& update) {
+  const std::optional<std::string> preset = request.http.query_value("access");
+  Value rules = preset ? Value(*preset) : Value();
+  access::complete_new_rules(rules, call.caller().token != nullptr);
   call.send(bus::Create{.request = RoomClient::kRequest,
                         .url = request.url,
-                        .access = request.query("access", "owner"),
+                        .access = std::move(rules),
                         .state = *update},
             request.precondition, [&call, &request, update](const Result<bus::Body>& reply) {
               if (reply.ok()) return call.answer(created(request, request.url));
               const Error& error = reply.error();
-              if (error.reason() == "exists") return merge_update(call, request, update);
+              if (error.reason() == "exists") return merge_unless_open(call, request, update);
               if (request.precondition || error.code() != Code::kMalformed) return call.fail(error);
               Result<Bytes> state = trimmed_state(*update, error);
               if (!state.ok()) return call.fail(state.error());

@@ -23,14 +23,12 @@ std::string warning_header(std::string_view warning) {
 
 }  // namespace
 
-void RestWarnings::check_rules(const Value& rules, std::string_view body, std::string_view member,
-                               const access::Policy* policy) {
-  if (!rules.is_object()) return;
-  const Result<access::Rules> parsed = access::Rules::parse(rules);
-  if (!parsed.ok()) return;
-  from_room_ = access::warnings_of(*parsed, policy);
-  for (std::string& warning : encoding::repeated_key_warnings(body, member))
-    others_.push_back(std::move(warning));
+Result<void> RestWarnings::check_rules(const Value& rules, std::string_view body,
+                                       std::string_view member, const access::Policy* policy) {
+  if (!rules.is_object()) return {};
+  if (const Result<access::Rules> parsed = access::Rules::parse(rules); parsed.ok())
+    from_room_ = access::warnings_of(*parsed, policy);
+  return access::refuse(encoding::repeated_key_warnings(body, member));
 }
 
 void RestWarnings::check_schema(const Value& source) {

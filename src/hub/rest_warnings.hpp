@@ -19,9 +19,9 @@ class RestWarnings {
   explicit RestWarnings(std::string url) : url_(std::move(url)) {}
 
   /// `rules` was parsed from `body` or, if `member` is given, from that member of it. `policy` may
-  /// be null.
-  void check_rules(const Value& rules, std::string_view body, std::string_view member,
-                   const access::Policy* policy);
+  /// be null. Fails if the rules repeat a key, which only their text shows.
+  Result<void> check_rules(const Value& rules, std::string_view body, std::string_view member,
+                           const access::Policy* policy);
   void check_schema(const Value& source);
   /// Adds warnings that concern only the caller, and are not logged.
   void add_from_room(const std::vector<std::string>& warnings) {

@@ -177,11 +177,12 @@ Result<void> Commands::issue_when_connected(const Value& parameters, Duration st
     return Error(Code::kConflict,
                  "a ticket needs a way to this peer: start it with --gossip ADDRESS:PORT or --lan, "
                  "or connect it to a relay that is online");
-  peer_.tickets.issue(std::move(ticket), role,
-                      lifetime ? peer_.context.clock.wall_ms() + lifetime->count() : 0,
-                      [done](const Result<std::string>& text) {
-                        done(text.ok() ? Result<Value>(*text) : text.error());
-                      });
+  peer_.tickets.issue(
+      std::move(ticket), role,
+      peer_.context.clock.wall_ms() + lifetime.value_or(tuning::kTicketLifetime).count(),
+      [done](const Result<std::string>& text) {
+        done(text.ok() ? Result<Value>(*text) : text.error());
+      });
   return {};
 }
 

@@ -169,6 +169,8 @@ inline constexpr std::size_t kFetchProgressBytes = 1024;
 inline constexpr Duration kFetchRecordDelay = std::chrono::milliseconds(500);
 /// The requests that wait for fetches. Past it: 503 "busy".
 inline constexpr std::size_t kHeldRequestsMax = 10'000;
+/// The life of a ticket whose issuer names none. Past it, the ticket admits no peer.
+inline constexpr std::chrono::milliseconds kTicketLifetime = std::chrono::days(7);
 /// The time that a new ticket waits for a relay that is connecting. Past it, the relay is left out.
 inline constexpr Duration kRelayPatience = std::chrono::seconds(5);
 /// The time that a kick waits for the neighbours' entries. Past it, it goes on and warns.

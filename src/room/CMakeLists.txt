@@ -1,6 +1,7 @@
 syncline_layer(room SOURCES
-  creation.cpp eviction.cpp gate.cpp inspection.cpp job_queue.cpp list_excerpt.cpp reads.cpp replication.cpp request_copy.cpp
-  room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp services.cpp subdocuments.cpp visible_hub_rules.cpp
+  creation.cpp eviction.cpp gate.cpp inspection.cpp job_queue.cpp list_excerpt.cpp protected_marks.cpp reads.cpp
+  replication.cpp request_copy.cpp room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp services.cpp
+  subdocuments.cpp visible_hub_rules.cpp
   files/file_rules.cpp files/files.cpp files/space_wait.cpp
   history/history.cpp history/query.cpp history/recorder.cpp
   lists/list_entry.cpp lists/list_notices.cpp lists/list_topics.cpp lists/query_row.cpp lists/searched_texts.cpp

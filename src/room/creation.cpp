@@ -1,8 +1,11 @@
 #include "room/creation.hpp"
 
+#include <algorithm>
+
 #include "access/blind_writes.hpp"
 #include "access/decide.hpp"
 #include "access/initial_content.hpp"
+#include "access/warnings.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/creation_access.hpp"
@@ -42,6 +45,19 @@ Result<void> check_schema(const Value& schema, const std::optional<crdt::Update>
   if (initial) doc.apply(*initial);
   SYNCLINE_TRY_ASSIGN(tree, doc.root(object::kDataRoot, crdt::TypeKind::kMap));
   return object::check(compiled, tree->to_json(), url);
+}
+
+/// Refuses ineffective rules, except those that a lost object had. Its state has the mark of
+/// docs/internals/decisions/0137-lost-objects.md.
+Result<void> check_new_rules(const access::Rules& rules,
+                             const std::optional<crdt::Update>& initial) {
+  const auto is_mark = [](const auto& of) { return of.first >= crdt::ClientId{1} << 52; };
+  if (initial && std::ranges::any_of(initial->structs, is_mark)) return {};
+  SYNCLINE_TRY(access::refuse(access::faults_of(rules)));
+  if (!initial || !access::may_name_index(rules)) return {};
+  crdt::Doc doc({});
+  doc.apply(*initial);
+  return access::refuse(access::index_faults_of(rules, doc));
 }
 
 /// Does what `set_member` requests of the owner would do.
@@ -87,6 +103,7 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
                                       " invited identities");
   SYNCLINE_TRY_ASSIGN(rules, rules_for(bus::rules_in(request.access), identity));
   SYNCLINE_TRY_ASSIGN(initial, state_of(request.state));
+  SYNCLINE_TRY(check_new_rules(rules, initial));
   if (initial)
     for (const auto& [client, structs] : initial->structs)
       for (const crdt::Struct& one : structs) SYNCLINE_TRY(check_room_of(one, request.url, token));

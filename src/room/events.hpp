@@ -23,7 +23,7 @@ class RoomEvents {
   virtual void on_failed(Room& room, const Error& error) = 0;
   /// The object was deleted, durably. Everybody was told.
   virtual void on_deleted(Room& room) = 0;
-  /// A placeholder (ObjectState::placeholder) gives way to an object that is being created.
+  /// An unwritten Yjs room gives way to an object that is being created.
   virtual void on_replaced(Room& room) = 0;
   /// Someone was invited, offered the object, or said no to, durably.
   virtual void on_notice(const std::string& identity, const Notice& notice) = 0;

@@ -10,6 +10,7 @@
 #include "room/deletion_request.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/lists/query_row.hpp"
+#include "room/protected_marks.hpp"
 #include "room/write/precondition.hpp"
 
 namespace syncline::room {
@@ -107,9 +108,12 @@ void Room::process(bus::Message&& message, bool deferred) {
   // It is for whatever takes this object's place once its end is stored.
   if (life_ == Life::kDeleted && std::holds_alternative<bus::Create>(message.body))
     return log_.outputs().push(std::move(message));
-  if (state_.placeholder && !state_.stored) {
-    if (!message.plain) return answer_as_missing(std::move(message));
-    state_.placeholder = access::role_on(message.token.get(), url()) < access::Role::kWriter;
+  const bool is_unwritten = state_.head.owner.empty() && !state_.stored;
+  if (is_unwritten && std::holds_alternative<bus::Create>(message.body))
+    return give_way(std::move(message));
+  if (state_.placeholder && !state_.stored && !message.plain) {
+    if (bus::request_of(message.body) != 0) services_.refuse(message, missing(url()));
+    return;
   }
   if (deferred || !log_.outputs().stored())
     if (const Result<void> passed = gate_.ask(message); !passed.ok())
@@ -119,12 +123,8 @@ void Room::process(bus::Message&& message, bool deferred) {
   services_.refuse(message, services_.ended());
 }
 
-void Room::answer_as_missing(bus::Message message) {
-  if (!std::holds_alternative<bus::Create>(message.body)) {
-    if (bus::request_of(message.body) != 0) services_.refuse(message, missing(url()));
-    return;
-  }
-  // The readers reconnect, and are then judged by the new object's rules.
+void Room::give_way(bus::Message message) {
+  // The members reconnect, and are then judged by the new object's rules.
   end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "created"});
   life_ = Life::kReplaced;
   events_.on_replaced(*this);
@@ -183,6 +183,8 @@ void Room::dispatch(const bus::Message& message) {
           files_.receive(message);
         else if constexpr (std::is_same_v<M, bus::Maintain>)
           events_.on_maintenance(services_, message);
+        else if constexpr (std::is_same_v<M, bus::SetAccess>)
+          set_access(message, body);
         else if constexpr (ChangesPeople<M>)
           finish_change(
               message,
@@ -303,6 +305,10 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first, of.second); };
   if (message.plain && std::ranges::any_of(theirs.clocks(), is_retired))
     return services_.refuse(message, outdated_copy(url(), Code::kGone));
+  if (const Result<void> fits = check_protected_marks(theirs, state_); message.plain && !fits.ok())
+    return services_.refuse(message, fits.error());
+  if (access::role_on(message.token.get(), url()) >= access::Role::kWriter)
+    state_.placeholder = false;
   Result<std::shared_ptr<const access::Sight>> found = reads_.sight_of_subscriber(message, theirs);
   if (!found.ok()) return services_.refuse(message, found.error());
   const std::shared_ptr<const access::Sight> sight = *std::move(found);

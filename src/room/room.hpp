@@ -114,8 +114,8 @@ class Room final : public std::enable_shared_from_this<Room>,
   // Requests and subscriptions (room.cpp).
   /// `deferred`: the message has waited since it passed the gate.
   void process(bus::Message&& message, bool deferred);
-  /// Handles a sync-api request to a placeholder, which for its sender is no object.
-  void answer_as_missing(bus::Message message);
+  /// Ends a Yjs room that no client has written to, and passes a `create` on to the table.
+  void give_way(bus::Message message);
   void dispatch(const bus::Message& message);
   /// Reads the structs of a lazily loaded document, then dispatches `message`.
   void materialize(const bus::Message& message);
@@ -139,6 +139,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   bus::Position position() const { return {state_.head.incarnation, state_.seq}; }
 
   // Rights (room_rights.cpp).
+  void set_access(const bus::Message& message, const bus::SetAccess& request);
   /// Logs a change of people or rules, announces it, and answers `message`.
   void finish_change(const bus::Message& message, const Result<PeopleChange>& change);
   /// Sends the notice once the head is durable.

@@ -8,10 +8,16 @@
 
 namespace syncline::room {
 
+void Room::set_access(const bus::Message& message, const bus::SetAccess& request) {
+  const Result<PeopleChange> change = change_rules(
+      state_.head, {message.identity, ports_.clock.wall_ms(), ports_.policy}, request, *state_.doc);
+  if (change.ok() && !jobs_.is_large())
+    access::log_data_warnings(url(), state_.head.rules, *state_.doc);
+  finish_change(message, change);
+}
+
 void Room::finish_change(const bus::Message& message, const Result<PeopleChange>& change) {
   if (!change.ok()) return services_.refuse(message, change.error());
-  if (std::holds_alternative<bus::SetAccess>(message.body) && !jobs_.is_large())
-    access::log_data_warnings(url(), state_.head.rules, *state_.doc);
   if (change->changed) services_.log_head(message.identity);
   for (const PeopleChange::Announcement& announcement : change->notices) announce(announcement);
   if (change->rights == PeopleChange::Rights::kBeforeReply) rights_changed(message);

@@ -138,7 +138,11 @@ void read_auth_section(const Value& section, const std::string& config_path,
                                         "authorize_url, authorize_secret, authorize_cache, "
                                         "authorize_concurrency, ")
                        .take_or_throw();
-  for (std::string& warning : provider.login.warnings()) warnings.push_back(std::move(warning));
+  if (!provider.jwks_url.empty() && !provider.login.has_issuer())
+    throw Error(
+        Code::kMalformed,
+        "auth: jwks_url needs the field \"issuer\", since a provider may sign the tokens of "
+        "all its customers with the same keys");
   if (out.authorization)
     out.authorization->domain = provider.login.domain();
   else if (!provider.login.has_grants())

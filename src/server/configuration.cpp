@@ -93,6 +93,7 @@ void read_sections(Value file, const Reading& reading, Settings& out) {
                   "unknown field " + hub::quote(key) + ": expected one of " + known_keys());
   }
   out.policy = access::Policy::parse(policy).take_or_throw();
+  access::refuse(access::faults_of(out.policy)).or_throw();
   if (has_secrets)
     if (const auto warning = exposure_warning(reading.path)) reading.warnings.push_back(*warning);
   if (out.provider) out.policy.set_login(std::make_shared<access::Login>(out.provider->login));
@@ -103,8 +104,11 @@ void read_sections(Value file, const Reading& reading, Settings& out) {
 Settings read_configuration(const std::string& path, access::Warnings& warnings) {
   Settings out;
   if (path.empty()) return out;
-  read_json_file(path, warnings,
-                 [&](const Value& file) { read_sections(file, {path, warnings}, out); });
+  read_json_file(path, warnings, [&](const Value& file) {
+    // The earlier value may be a rule, a group or a required claim.
+    access::refuse(warnings).or_throw();
+    read_sections(file, {path, warnings}, out);
+  });
   std::ranges::move(access::warnings_of(out.policy), std::back_inserter(warnings));
   return out;
 }

@@ -10,6 +10,7 @@
 #include "host/webhooks.hpp"
 #include "storage/memory.hpp"
 #include "sync/replica_store.hpp"
+#include "syncline/secret_file.hpp"
 
 namespace syncline::server {
 namespace {
@@ -152,7 +153,8 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .audits = !peer_,
                           .sha256 = adapters::sha256});
     if (shard == 0 && !options.cluster)
-      default_link_secret_ = host::draw_link_secret(thread.runtime.random());
+      default_link_secret_ = link_secret_at(
+          options.data ? *options.data + "/" + kLinkSecretFile : "", thread.runtime.random());
     if (options.http_client) thread.http_client = options.http_client(executor);
     thread.hub = std::make_unique<hub::Hub>(executor, executor, thread.runtime.random(), *network,
                                             *thread.host, options.hub);

@@ -141,6 +141,8 @@ class PartialStorm : SimulatedHubs {
     initial.set("hands", std::move(hands));
     seats_[0]->syncer->create(kGame, initial, {.access = game_rules(hidden_)}, [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
+    for (std::size_t index = 1; index < seats_.size(); ++index)
+      seats_[index].only = selection_number(index % 2);
     for (Seat& seat : seats_) open(seat);
   }
 
@@ -216,8 +218,9 @@ class PartialStorm : SimulatedHubs {
       seat.node->crash();
       seat.node->restart();
       open(seat);
-    } else if (event < 18 && index != 0) {
-      seat.only = selection_number(random.below(3));
+    } else if (event < 18 && !seat.only.is_null()) {
+      // A whole stored copy stays whole, so that choice is rare.
+      seat.only = selection_number(random.below(12) == 0 ? 2 : random.below(2));
       open(seat);
     } else if (event < 21) {
       remove_own_token(seat);

@@ -19,8 +19,8 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 /// What a hub and a syncer may hold once nobody follows anything, however long they ran.
-/// Up to 58 kB were seen.
-constexpr std::int64_t kAtRestBytes = 80 * 1024;
+/// Up to 43 kB were seen: a hub has 6 kB for each thread, and 3 kB for each connection.
+constexpr std::int64_t kAtRestBytes = 48 * 1024;
 /// What a process may hold when it crashes. Up to 325 kB were seen.
 constexpr std::int64_t kProcessBytes = 2048 * 1024;
 

@@ -41,11 +41,10 @@ void add_create(CommandLine& line) {
       "  syncline create comm://local/diary --access private --invite hyperty://local/bob");
   add_object(sub, to.object);
   to.data = "{}";
-  to.access = "owner";
   sub.add_option("--data", to.data, "Initial content, a JSON object; - reads standard input [{}]")
       ->type_name("JSON");
   sub.add_option("--access", to.access,
-                 "owner (only the caller writes), open, private, members, or a rules file [owner]")
+                 "owner, open, private, members, or a rules file [with tokens members, else owner]")
       ->type_name("PRESET|FILE");
   sub.add_option("--invite", to.invite,
                  "Identity to invite, which may then read a private object; repeatable")
@@ -310,8 +309,7 @@ void add_import(CommandLine& line) {
       ->excludes("--from");
   sub.add_option("--access", to.access,
                  "Access of a new object: owner, open (as for Yjs rooms), private, members, or a "
-                 "rules file "
-                 "[owner; with --from, open]")
+                 "rules file [as for create; with --from, open]")
       ->type_name("PRESET|FILE");
   add_caller(sub, to.caller);
 }

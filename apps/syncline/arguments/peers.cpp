@@ -100,8 +100,8 @@ void add_found(CommandLine& line) {
   sub.add_option("--data", to.content, "Initial content; - reads standard input [{}]")
       ->type_name("JSON");
   add_repeatable(sub, "--owner", to.owners, "IDENTITY", "Owner besides this peer; repeatable");
-  sub.add_option("--code", to.code, "Reuse a recovery code; - reads standard input [a new one]")
-      ->type_name("CODE");
+  sub.add_option("--code", to.code, "Reuse the recovery code on standard input [a new one]")
+      ->type_name("-");
   sub.add_flag("--household", to.household, "Share its members with all objects under its URL");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
@@ -115,8 +115,8 @@ void add_recover(CommandLine& line) {
   sub.add_option("URL", to.object, "An object that `syncline found` has created")
       ->type_name("")
       ->required();
-  sub.add_option("--code", to.code, "The recovery code [read from standard input]")
-      ->type_name("CODE");
+  sub.add_option("--code", to.code, "Read the recovery code from standard input [always]")
+      ->type_name("-");
   add_repeatable(sub, "--remove", to.remove, "IDENTITY", "Member to remove; repeatable");
   add_repeatable(sub, "--owner", to.owners, "IDENTITY", "Peer to name an owner; repeatable");
   sub.add_flag("--delete", to.deletes, "Delete the object for all members");

@@ -26,8 +26,7 @@ void add_invite(CommandLine& line) {
   CLI::Option* const ticket =
       sub.add_flag("--ticket", to.ticket, "Print a one-time ticket to a peer:// object instead")
           ->excludes(identity);
-  sub.add_option("--expires", to.expires,
-                 "Time after which the ticket expires, such as 24h [never]")
+  sub.add_option("--expires", to.expires, "Time after which the ticket expires, such as 24h [7d]")
       ->type_name("TIME")
       ->needs(ticket);
   add_caller(sub, to.caller);

@@ -47,6 +47,8 @@ void add_hub(CommandLine& line) {
       ->allow_extra_args(false);
   add_config(sub, to.config);
   add_auth(sub, to.auth);
+  sub.add_flag("--allow-proxy", to.allow_proxy,
+               "Accept requests through a proxy although there are no tokens");
   sub.add_option("--threads", to.threads, "Threads for objects and connections [number of cores]")
       ->type_name("N");
   sub.add_flag("--no-compression", to.no_compression, "Do not compress large WebSocket messages");
@@ -102,7 +104,10 @@ void add_restore(CommandLine& line) {
       sub.add_option("--only", to.only,
                      "Send these objects and their subdocuments to the running --hub")
           ->type_name("GLOB");
-  sub.add_flag("--replace", to.replace, "Overwrite the content and rights of objects that exist");
+  CLI::Option* const replace =
+      sub.add_flag("--replace", to.replace, "Overwrite the content of objects that exist");
+  sub.add_flag("--rights", to.rights, "Also overwrite their owner, rules, members and kicks")
+      ->needs(replace);
   sub.add_flag("--dry-run", to.dry_run, "Report what would change, and change nothing");
   add_caller(sub, to.caller);
   for (const char* const name : {"--replace", "--dry-run", "--hub", "--identity"})

@@ -6,7 +6,6 @@
 namespace syncline::peer {
 namespace {
 
-/// The last byte of a hello that has one.
 struct MessageWriter {
   encoding::Writer& out;
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/last_resort.hpp"
+#include "base/log.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::peer {
@@ -62,7 +62,7 @@ void LostEdits::report(const std::vector<Loss>& losses) {
   if (now < std::exchange(silent_until_, now + tuning::kLossSilence)) return;
   const std::string& url = view_.head().url;
   const std::string& path = losses.front().path;
-  log::warn_anyway(
+  log::warning(
       "peer",
       url + ": edits" + (path.empty() ? "" : " at " + encoding::write_json_short(path)) +
           " were lost, because another peer removed or replaced the value without having "

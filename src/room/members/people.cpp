@@ -369,10 +369,12 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
   return change;
 }
 
-Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
-                                   const bus::SetAccess& request) {
+Result<PeopleChange> change_rules(stored::Head& head, const Requester& by,
+                                  const bus::SetAccess& request, const crdt::Doc& doc) {
   SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, head.owner));
+  SYNCLINE_TRY(access::refuse(access::faults_of(rules)));
+  SYNCLINE_TRY(access::refuse(access::index_faults_of(rules, doc)));
   head.leave_parent();
   head.rules = std::move(rules);
   access::log_warnings(head.url, head.rules, by.policy);

@@ -51,8 +51,8 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::Decline& request);
 Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::Heard& request);
-Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
-                                   const bus::SetAccess& request);
+Result<PeopleChange> change_rules(stored::Head& head, const Requester& by,
+                                  const bus::SetAccess& request, const crdt::Doc& doc);
 
 /// Whether `identity` may remove itself without the right `administer`. Error: kDenied.
 Result<void> check_leaving(const stored::Head& head, const std::string& identity,

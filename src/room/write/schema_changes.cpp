@@ -144,6 +144,10 @@ Result<SchemaChanges::Plan> SchemaChanges::plan_for(const bus::Message& message,
   }
   SYNCLINE_TRY(authorize(message, plan));
   SYNCLINE_TRY(head.check_epoch(request.if_epoch));
+  if (plan.min_app_version > 0 && plan.min_app_version < head.min_app_version)
+    return Error(Code::kConflict, "newer_version",
+                 room_.url() + " has the minimum version " + std::to_string(head.min_app_version) +
+                     ", so this migration is outdated; to lower the minimum, first set it to 0");
   return plan;
 }
 

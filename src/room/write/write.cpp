@@ -9,6 +9,7 @@
 #include "bus/edit_operations.hpp"
 #include "content/grid_match.hpp"
 #include "crdt/inspect.hpp"
+#include "room/protected_marks.hpp"
 #include "room/request_copy.hpp"
 #include "room/services.hpp"
 #include "room/write/deletions.hpp"
@@ -231,6 +232,8 @@ Write write_of_update(crdt::Update update, Writer writer, stored::ObjectState& s
   if (const access::ViewMark view = access::take_view_marks(update);
       view != access::kWholeView && view != access::mark_of(writer.sight))
     return Write::rejected(other_view(state.head.url, kPartialCopy));
+  if (const Result<void> fits = take_protected_marks(update, state); writer.plain && !fits.ok())
+    return Write::rejected(fits.error());
   if (writer.sight != nullptr && writer.relayed) {
     access::Mask mask(*writer.sight, *state.doc, state.authorship);
     access::drop_masked_deletions(update, *state.doc, mask);

@@ -48,6 +48,16 @@ Value::Array changed_settings(const stored::Head& a, const stored::Head& b) {
   return names;
 }
 
+void copy_rights(const stored::Head& from, stored::Head& to) {
+  to.owner = from.owner;
+  to.rules = from.rules;
+  to.invited = from.invited;
+  to.kicked = from.kicked;
+  to.declined = from.declined;
+  to.parent = from.parent;
+  to.heritage = from.heritage;
+}
+
 /// Both `begin` and `commit` first compare the backup's object with what the URL has.
 class ObjectRestore final : public RequestTask {
  public:
@@ -73,6 +83,8 @@ class ObjectRestore final : public RequestTask {
   bool is_live() const {
     return !present_head_.deleted_ms && present_head_.origin() == head_.origin();
   }
+  /// Another object at the URL has no say in who reads the backup's content.
+  bool keeps_rights() const { return is_live() && !flag("rights"); }
   /// Whether the URL can take the attachments and the commit.
   bool is_prepared() const {
     return is_live() || present_head_.restoring == head_.origin().incarnation;
@@ -87,6 +99,7 @@ class ObjectRestore final : public RequestTask {
         SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), present_.head));
         present_head_ = std::move(head);
       }
+      if (keeps_rights()) copy_rights(present_head_, head_);
       return list_files(head_,
                         [this](const stored::FileStore::Records& files) { return decide(files); });
     });
@@ -136,6 +149,7 @@ class ObjectRestore final : public RequestTask {
         {{"outcome", outcome},
          {"changed",
           present_head_.deleted_ms ? Value::Array() : changed_settings(present_head_, head_)},
+         {"keeps_rights", keeps_rights()},
          {"deletes", !present_head_.deleted_ms && !is_live()},
          {"files", missing_},
          {"history", !is_live()}}));
@@ -205,6 +219,7 @@ class ObjectRestore final : public RequestTask {
          options](Random& random) { return rolled_back(present, head, backup, options, random); },
         [this](Rewritten result) {
           head_ = std::move(result.head);
+          if (keeps_rights()) copy_rights(present_head_, head_);
           head_.restored = {backup_name_, state_name(head_, head_.base_seq + 1)};
           std::ranges::move(result.records, std::back_inserter(log_));
           return store_head(std::move(log_), head_.base_seq + 1);

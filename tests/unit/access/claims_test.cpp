@@ -26,19 +26,24 @@ TEST(Claims, SayWhoAndWhatAndForHowLong) {
 }
 
 TEST(Claims, WithoutGrantsGrantNothing) {
-  const auto who = read(R"({"sub": "hyperty://x/alice"})");
+  const auto who = read(R"({"sub": "hyperty://x/alice", "exp": 1800000000})");
   ASSERT_TRUE(who.ok());
   EXPECT_EQ(*who->token, Token{});
   EXPECT_EQ(role_on(who->token.get(), "comm://x/y"), Role::kNone);
-  EXPECT_EQ(who->until_ms, std::numeric_limits<std::int64_t>::max());
 }
 
 TEST(Claims, HoldOnlyBetweenTheirDates) {
   EXPECT_FALSE(read(R"({"sub": "hyperty://x/a", "exp": 1700000000})").ok());
   EXPECT_TRUE(read(R"({"sub": "hyperty://x/a", "exp": 1700000000.001})").ok());
-  EXPECT_TRUE(read(R"({"sub": "hyperty://x/a", "nbf": 1700000030})").ok()) << "clock skew";
-  EXPECT_FALSE(read(R"({"sub": "hyperty://x/a", "nbf": 1700000030.001})").ok());
-  EXPECT_TRUE(read(R"({"sub": "hyperty://x/a", "exp": 1e300, "nbf": -1e300})").ok());
+  EXPECT_TRUE(read(R"({"sub": "hyperty://x/a", "exp": 1800000000, "nbf": 1700000030})").ok())
+      << "clock skew";
+  EXPECT_FALSE(read(R"({"sub": "hyperty://x/a", "exp": 1800000000, "nbf": 1700000030.001})").ok());
+  EXPECT_TRUE(read(R"({"sub": "hyperty://x/a", "exp": 1800000000, "nbf": -1e300})").ok());
+  EXPECT_EQ(read(R"({"sub": "hyperty://x/a"})").error().message(),
+            "the token has no expiry (\"exp\")");
+  EXPECT_EQ(read(R"({"sub": "hyperty://x/a", "exp": 1800000000000})").error().message(),
+            "the token has an expiry (\"exp\") in milliseconds, not in seconds");
+  EXPECT_FALSE(read(R"({"sub": "hyperty://x/a", "exp": 1e300})").ok());
   EXPECT_FALSE(read(R"({"sub": "hyperty://x/a", "exp": -1e300})").ok());
 }
 
@@ -47,20 +52,20 @@ TEST(Claims, ThatCannotBeReadAreNoHole) {
       const char* json : {
           "[]",
           "{}",
-          R"({"sub": 1})",
-          R"({"sub": "alice"})",
-          R"({"sub": "hyperty://x/alice/"})",
+          R"({"exp": 2e9, "sub": 1})",
+          R"({"exp": 2e9, "sub": "alice"})",
+          R"({"exp": 2e9, "sub": "hyperty://x/alice/"})",
           R"({"sub": "hyperty://x/a", "exp": "tomorrow"})",
           R"({"sub": "hyperty://x/a", "exp": null})",
-          R"({"sub": "hyperty://x/a", "groups": 1})",
-          R"({"sub": "hyperty://x/a", "roles": [1]})",
-          R"({"sub": "hyperty://x/a", "syncline": []})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": {}}})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": ["**"]}})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": [{"object": "comm://x/?", "role": "admin"}]}})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": [{"object": "", "role": "admin"}]}})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": [{"object": "**", "role": "none"}]}})",
-          R"({"sub": "hyperty://x/a", "syncline": {"grants": [{"object": "**"}]}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "groups": 1})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "roles": [1]})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": []})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": {}}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": ["**"]}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": [{"object": "comm://x/?", "role": "admin"}]}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": [{"object": "", "role": "admin"}]}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": [{"object": "**", "role": "none"}]}})",
+          R"({"exp": 2e9, "sub": "hyperty://x/a", "syncline": {"grants": [{"object": "**"}]}})",
       }) {
     const auto who = read(json);
     ASSERT_FALSE(who.ok()) << json;

@@ -12,9 +12,16 @@ namespace {
 
 using Strings = std::vector<std::string>;
 
+/// The claims in `json`, with an expiry.
+Value claims_in(const std::string& json) {
+  Value claims = Value::parse(json);
+  if (claims.is_object()) claims.set("exp", 60);
+  return claims;
+}
+
 Token token_for(const std::string& section, const std::string& payload, const Policy& policy = {}) {
   const Login login = Login::parse(Value::parse(section)).take_or_throw();
-  return *login.read(Value::parse(payload), 0, policy).take_or_throw().token;
+  return *login.read(claims_in(payload), 0, policy).take_or_throw().token;
 }
 
 TEST(Login, ASubjectIsPercentEncoded) {
@@ -101,12 +108,12 @@ TEST(Login, ConfiguredGrantsAddToTheTokensOwn) {
 
 TEST(Login, ASubjectIsAStringOrAWholeNumber) {
   for (const char* payload : {"{}", R"({"sub": 7.5})", R"({"sub": 1e20})", R"({"sub": ""})", "[]"})
-    EXPECT_EQ(Login().read(Value::parse(payload), 0, {}).error().code(), Code::kUnauthenticated);
-  EXPECT_EQ(Login().read(Value::parse(R"({"sub": 7})"), 0, {})->identity, "hyperty://local/7");
+    EXPECT_EQ(Login().read(claims_in(payload), 0, {}).error().code(), Code::kUnauthenticated);
+  EXPECT_EQ(Login().read(claims_in(R"({"sub": 7})"), 0, {})->identity, "hyperty://local/7");
   const Login other = *Login::parse(Value::parse(R"({"subject_claim": "user.id"})"));
-  EXPECT_EQ(other.read(Value::parse(R"({"sub": "a", "user": {"id": 8}})"), 0, {})->identity,
+  EXPECT_EQ(other.read(claims_in(R"({"sub": "a", "user": {"id": 8}})"), 0, {})->identity,
             "hyperty://local/8");
-  EXPECT_EQ(other.read(Value::parse(R"({"sub": "a"})"), 0, {}).error().message(),
+  EXPECT_EQ(other.read(claims_in(R"({"sub": "a"})"), 0, {}).error().message(),
             "the token has no subject (\"user.id\")");
 }
 
@@ -114,7 +121,7 @@ TEST(Login, EveryRequiredClaimMustHaveAnAcceptedValue) {
   const Login login = *Login::parse(
       Value::parse(R"({"required_claims": {"client_id": ["a", "b"], "verified": true}})"));
   const auto accepts = [&](const std::string& claims) {
-    return login.read(Value::parse(R"({"sub": "x", )" + claims + "}"), 0, {}).ok();
+    return login.read(claims_in(R"({"sub": "x", )" + claims + "}"), 0, {}).ok();
   };
   EXPECT_TRUE(accepts(R"("client_id": "b", "verified": true)"));
   EXPECT_TRUE(accepts(R"("client_id": ["c", "a"], "verified": true)"));

@@ -22,7 +22,7 @@ class HubTest : public ::testing::Test {
   HubTest() {
     log::install(
         [this](log::Level, std::string_view, std::string_view line) { log_.emplace_back(line); });
-    HubOptions options{.listen = kAddress};
+    HubOptions options{.listen = kAddress, .allows_proxy = true};
     const std::string page = "<p>page</p>";
     options.pages["/"] = {"text/html", share(Bytes(page.begin(), page.end()))};
     options.limits.connections = 2;

@@ -93,26 +93,13 @@ const Robot kRobot{.timeout = 90s,
                    .spares = {{3}},
                    .colour = {"f00"}};
 
-TEST(UnknownEnumerators, ReadAsTheDefaultAndStayStored) {
-  const DataObject object = DataObject::local({{"name", "a"}, {"side", "top"}});
-  const View<Mirror> mirror = view<Mirror>(object);
-  EXPECT_EQ(mirror.get().side, Side::right);
-  EXPECT_EQ(mirror[&Mirror::side].get(), Side::right);
-  Draft<Mirror> draft = mirror.draft();
-  draft->name = "b";
-  draft.commit();
-  mirror.set({.name = "c"});
-  EXPECT_EQ(object["name"], "c");
-  EXPECT_EQ(object["side"], "top");
-
-  mirror[&Mirror::side] = Side::right;
-  EXPECT_EQ(object["side"], "right");
-  object["side"] = "top";
-  mirror.set({.name = "c", .side = Side::left});
-  EXPECT_EQ(object["side"], "left");
-}
-
-TEST(UnknownEnumerators, StillThrowWhereNoDefaultStandsForThem) {
+TEST(UnknownEnumerators, ThrowAlthoughTheStructKeepsItsDefaults) {
+  const View<Mirror> unknown = view<Mirror>(DataObject::local({{"side", "top"}}));
+  EXPECT_EQ(test::code_of([&] { unknown.get(); }), Code::kSchema);
+  EXPECT_EQ(test::code_of([&] { unknown[&Mirror::side].get(); }), Code::kSchema);
+  unknown[&Mirror::side] = Side::left;
+  EXPECT_EQ(unknown.get().side, Side::left);
+  EXPECT_EQ(view<Mirror>(DataObject::local()).get().side, Side::right);
   for (const char* json : {R"({"maybe": "top"})", R"({"all": ["top"]})", R"({"side": 3})"}) {
     const DataObject object = DataObject::local(Value::parse(json));
     EXPECT_EQ(test::code_of([&] { view<Mirror>(object).get(); }), Code::kSchema) << json;

@@ -254,7 +254,9 @@ class RulesGame final : public RoomTest {
         if (pick(3) == 0) rule.set("when", Value::object({{"at:" + records + "/state", "draft"}}));
       }
       if (pick(5) == 0) rule.set("actions", Value::array({"add", one_of({"change", "remove"})}));
-      if (reads_data && pick(3) == 0) rule.set("when", draw_test_of_new());
+      // A removal has no new value.
+      if (reads_data && pick(3) == 0 && rule["actions"] != Value("remove"))
+        rule.set("when", draw_test_of_new());
       rules.push_back(std::move(rule));
     }
     // Bob may replace records but not edit them, which tells an edit from a mixture.
