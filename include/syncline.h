@@ -91,8 +91,8 @@ SYNCLINE_API void syncline_release(void* handle);
 /// Frees what a call has stored in `*out`. Ignores NULL.
 SYNCLINE_API void syncline_free(char* json);
 /// Sends the log of the whole process to `callback`, as {"level", "component", "message"}. The
-/// level is "debug", "info", "warning" or "error". NULL removes the sink. It is called on any
-/// thread, one call at a time, and must not call this API.
+/// level is "debug", "info", "warning" or "error". It is called on any thread, one call at a time,
+/// and must not call this API. NULL silences the log. Until this call, warnings go to stderr.
 SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char** out);
 
 // ---- The syncer ----
@@ -108,7 +108,7 @@ SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char**
 ///
 /// With the option exact_values, all values that cross this API have bytes as {"$bytes": "BASE64"},
 /// and 64-bit integers as {"$bigint": "DIGITS"}. An object whose only member has such a name gains
-/// one more "$". Without it, a value that is read and written back may change.
+/// one more "$". Without it, bytes read as an object such as {"0": 7}.
 ///
 /// `token` may be NULL. It is called for each connection and before a token expires, with a
 /// syncline_question as its handle. Answer with a JSON string, at once or later from any thread.
@@ -205,7 +205,8 @@ SYNCLINE_API int syncline_unsubscribe(syncline_syncer* syncer, const char* url,
 /// edits. It needs a syncer with a hub, and works offline.
 SYNCLINE_API int syncline_forget(syncline_syncer* syncer, const char* url,
                                  const syncline_callback* done, char** out);
-/// Completes when every local change so far is acknowledged, rejected or undecided.
+/// Completes when every local change so far is acknowledged, rejected or undecided. It fails,
+/// once, for a rejected write that neither a "rejected" listener nor a data file has.
 SYNCLINE_API int syncline_flush(syncline_syncer* syncer, const syncline_callback* done, char** out);
 /// Completes when every local change so far is durable in the data file.
 SYNCLINE_API int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char** out);
@@ -219,7 +220,8 @@ SYNCLINE_API int syncline_get(syncline_object* object, const char* pointer, char
 SYNCLINE_API int syncline_size(syncline_object* object, const char* pointer, char** out);
 /// Result: the sorted keys of the map at `pointer`.
 SYNCLINE_API int syncline_keys(syncline_object* object, const char* pointer, char** out);
-/// Sets a value, whose parent must exist. It writes only what differs, and does not wait.
+/// Sets a value, whose parent must exist. It writes only what differs from the result of
+/// syncline_get(), and does not wait.
 SYNCLINE_API int syncline_set(syncline_object* object, const char* pointer, const char* json,
                               char** out);
 /// Inserts into the list at `pointer`, before `index`. SYNCLINE_END also creates a missing list.

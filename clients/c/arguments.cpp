@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "encoding/json.hpp"
+
 namespace syncline::c {
 
 void throw_invalid(std::string_view name, std::string_view why) {
@@ -13,7 +15,7 @@ void throw_invalid(std::string_view name, std::string_view why) {
 Value parsed(const char* json, const char* name) {
   required(json, name);
   try {
-    return Value::parse(json);
+    return encoding::parse_json(json, encoding::LargeNumbers::kBigInt).take_or_throw();
   } catch (const Error& error) {
     throw_invalid(name, error.message());
   }

@@ -18,6 +18,7 @@ T* required(T* argument, const char* name) {
   return argument;
 }
 
+/// An integer that a double would round becomes a BigInt.
 Value parsed(const char* json, const char* name = "json");
 /// Decodes the key of a data file. The error does not show it.
 Value::Binary key_from_hex(std::string_view digits, const char* name);

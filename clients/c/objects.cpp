@@ -1,5 +1,6 @@
 // The C functions that read and write one object: values, texts, trees, undo and files.
 #include "object/live_object.hpp"
+#include "object/located.hpp"
 #include "results.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/notices.hpp"
@@ -17,6 +18,16 @@ Node node_at(syncline_object* object, const char* pointer) {
 std::optional<std::string_view> optional_id(const char* id) {
   if (id == nullptr) return std::nullopt;
   return id;
+}
+
+/// Leaves alone what plain JSON cannot say, such as bytes, where `value` has the same JSON.
+void assign_json(const Node& node, const Value& value) {
+  const detail::Target target{node.object().live(), &node.root(), node.path()};
+  object::write_at(target, object::root_kind_for(node.path(), value),
+                   [&](content::Tree& tree, const Path& at) {
+                     return target.object->assign(tree, target, at, value,
+                                                  {.likeness = content::Likeness::kJson}, nullptr);
+                   });
 }
 
 }  // namespace
@@ -46,7 +57,13 @@ int syncline_counter_value(syncline_object* object, const char* pointer, char** 
 }
 
 int syncline_set(syncline_object* object, const char* pointer, const char* json, char** out) {
-  return guarded(out, [&] { node_at(object, pointer) = form_of(object).read(json); });
+  return guarded(out, [&] {
+    const Node node = node_at(object, pointer);
+    const Value value = form_of(object).read(json);
+    if (!form_of(object).is_exact && (value.is_object() || value.is_array()))
+      return assign_json(node, value);
+    node = value;
+  });
 }
 
 int syncline_insert(syncline_object* object, const char* pointer, size_t index, const char* json,

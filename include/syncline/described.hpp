@@ -243,10 +243,6 @@ class View {
   T read(std::optional<Value> here) const {
     if (const Value* const value = here ? nullptr : fallback()) here = *value;
     if (!here && !described::Optional<T>) here = place_.get();
-    // Only an enum member's own default is a string: those around it are containers.
-    if (here && !defaults_.empty() && defaults_.back().value->is_string() &&
-        described::is_unknown_name<T>(*here))
-      here = *defaults_.back().value;
     Path at = place_.path();
     return described::read<T>(here ? &*here : nullptr, at);
   }

@@ -26,8 +26,7 @@
 namespace syncline {
 
 /// Specialize this as true for a struct whose members keep their default values where the stored
-/// data lacks them, as older data does, or has an enumerator that this program does not know.
-/// Without it, both throw kSchema.
+/// data lacks them, as older data does. Without it, that throws kSchema.
 template <typename T>
 inline constexpr bool kKeepsDefaults = false;
 
@@ -168,17 +167,6 @@ inline void require(bool is_right, const Value& from, const Path& at, std::strin
   if (!is_right) located(at, [&] { detail::throw_wrong_kind(from, expected().c_str()); });
 }
 
-/// Whether T is an enum, and `stored` is a name that it lacks.
-template <typename T>
-bool is_unknown_name([[maybe_unused]] const Value& stored) {
-  if constexpr (Enum<T>) {
-    T named{};
-    return stored.is_string() && !boost::describe::enum_from_string(stored.string().c_str(), named);
-  } else {
-    return false;
-  }
-}
-
 template <typename Key>
 Key read_key(const std::string& name, Path& at) {
   if constexpr (std::integral<Key>) {
@@ -249,7 +237,7 @@ T read(const Value* from, Path& at) {
     each_member<T>([&](const char* name, auto member) {
       using M = std::remove_cvref_t<decltype(made.*member)>;
       const Value* const stored = value.find(name);
-      if (!kKeepsDefaults<T> || Optional<M> || (stored != nullptr && !is_unknown_name<M>(*stored)))
+      if (!kKeepsDefaults<T> || Optional<M> || stored != nullptr)
         made.*member = read_below<M>(stored, at, name);
     });
     return made;
@@ -361,17 +349,6 @@ const Value& default_of() {
   return value;
 }
 
-/// The shape of an enum member that reads an unknown name as its default, and does not write that
-/// back.
-template <typename T, auto kMember, Enum M>
-const detail::Shape& shape_of_open_enum() {
-  static const detail::Shape shape{
-      .kind = detail::Shape::Kind::kEnum, .round_trip = [](const Value& stored) {
-        return is_unknown_name<M>(stored) ? default_of<T, kMember>() : stored;
-      }};
-  return shape;
-}
-
 template <Struct T>
 detail::Shape shape_of_struct() {
   using namespace boost::describe;
@@ -381,8 +358,6 @@ detail::Shape shape_of_struct() {
     made.members.push_back({D::name, &shape_of<M>});
     if constexpr (kKeepsDefaults<T> && !Optional<M>)
       made.members.back().fallback = &default_of<T, D::pointer>;
-    if constexpr (kKeepsDefaults<T> && Enum<M>)
-      made.members.back().shape = &shape_of_open_enum<T, D::pointer, M>;
   });
   return made;
 }

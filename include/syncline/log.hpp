@@ -1,4 +1,4 @@
-// The library's log. Without a sink, only rejections that have no handler are printed.
+// The library's log. Until a sink is set, its warnings and errors go to standard error.
 //
 //     syncline::set_log_sink([](const syncline::LogRecord& record) {
 //       std::clog << record.component << ": " << record.message << '\n';
@@ -20,8 +20,8 @@ struct LogRecord {
   std::string_view message;
 };
 
-/// Installs the sink for the whole process. An empty function removes it. After this call returns,
-/// the previous sink is no longer running.
+/// Installs the sink for the whole process. An empty function silences the log. After this call
+/// returns, the previous sink is no longer running.
 ///
 /// Thread: any. The sink is called on any thread, one call at a time, and must not call Syncline.
 /// Its exceptions are ignored.

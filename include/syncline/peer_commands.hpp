@@ -29,7 +29,7 @@ enum class PeerRole {
 
 struct TicketOptions {
   PeerRole role = PeerRole::kReader;
-  /// Empty: the ticket does not expire.
+  /// Empty: seven days.
   std::optional<std::chrono::seconds> expires_in{};
 };
 

@@ -157,8 +157,9 @@ struct ObjectMembers {
 };
 
 struct CreateOptions {
-  /// "owner", "open", "private", "members", or a rule set.
-  Value access = "owner";
+  /// "owner", "open", "private", "members", or a rule set. Null is "members" on a hub with tokens,
+  /// and otherwise "owner".
+  Value access{};
   /// Identities to invite. Each may read a private object, and is notified.
   std::vector<std::string> invite{};
   /// If false, the host keeps the object in memory only.
@@ -355,7 +356,8 @@ class Syncer {
   /// kNotFound, kDenied, kGone.
   Pending<DataObject> subscribe(const std::string& url);
   /// The same for a part of the object. Each call of subscribe() or open() sets the paths of the
-  /// one copy, and waits for their content unless the hub is out of reach. Also kMalformed.
+  /// one copy, and waits for their content unless the hub is out of reach. A whole copy in `data`
+  /// stays whole until forget(). Also kMalformed.
   Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
   /// Ends the program's object once the hub has its edits; a subscribe() or open() before then
   /// keeps it. Offline, a syncer without `data` gives up after a while with kTimeout, and the edits
@@ -483,7 +485,8 @@ class Syncer {
 
   /// Completes when every local change, attached file and stored deletion so far is acknowledged,
   /// rejected or undecided. Errors: kUnauthenticated and others if the hub rejects this syncer;
-  /// kNotFound if it does not know an edited object (docs/guides/offline.md).
+  /// kNotFound if it does not know an edited object (docs/guides/offline.md); once, the hub's error
+  /// for a rejected write that neither on_rejected() nor `data` has.
   Pending<Unit> flush();
   /// Completes when the local copy and the hub have each other's changes. Errors: kUnavailable, at
   /// once, while offline; kNotFound if the object is not subscribed or the hub does not know it;
@@ -501,8 +504,9 @@ class Syncer {
   /// does.
   void sign_out(std::chrono::milliseconds timeout = std::chrono::seconds(5));
   /// Ends this syncer as its destructor does, and deletes the data file with its unsent
-  /// and rejected edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
-  /// "inside" in a callback or transaction, and kInternal "not_writable" if a file stays.
+  /// and rejected edits. Its lists become empty. Later calls throw kUnavailable. Throws kMalformed
+  /// without a hub, kConflict "inside" in a callback or transaction, and kInternal "not_writable"
+  /// if a file stays.
   void wipe();
   /// Lists the objects that match `glob` and that this identity may read, and keeps that list
   /// current (docs/guides/lists.md). Errors: kMalformed; kUnavailable; kTooFast for too many lists.
@@ -570,6 +574,7 @@ class Syncer {
  private:
   friend class PeerCommands;
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
+  friend void close_syncer(Syncer& syncer);
   friend Handle follow_list(Syncer& syncer, const std::string& glob,
                             const WatchListOptions& options,
                             std::function<void(const detail::ListState&)> observer);

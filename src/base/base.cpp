@@ -5,7 +5,6 @@
 #include <mutex>
 
 #include "base/check.hpp"
-#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "syncline/error.hpp"
 #include "syncline/log.hpp"
@@ -87,14 +86,11 @@ void install(Sink sink) {
 
 void write(Level level, std::string_view part, std::string_view line) {
   std::lock_guard lock(installed().mutex);
-  if (installed().sink) installed().sink(level, part, line);
-}
-
-void warn_anyway(std::string_view part, std::string_view line) {
-  warning(part, line);
-  std::lock_guard lock(installed().mutex);
-  if (!installed().is_chosen)
+  if (installed().sink) {
+    installed().sink(level, part, line);
+  } else if (!installed().is_chosen && level >= Level::kWarning) {
     std::fprintf(stderr, "syncline: %.*s\n", static_cast<int>(line.size()), line.data());
+  }
 }
 
 }  // namespace log

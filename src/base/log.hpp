@@ -1,5 +1,5 @@
-// Log lines for the person who runs the program. One sink per process, installed by the app;
-// without one, nothing is printed. Lines never carry tokens or document content.
+// Log lines for the person who runs the program. One sink per process. Until one is installed,
+// warnings and errors go to standard error. Lines never carry tokens or document content.
 #pragma once
 
 #include <functional>

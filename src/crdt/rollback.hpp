@@ -20,7 +20,7 @@ class Rollback {
   Rollback(const Rollback&) = delete;
   Rollback& operator=(const Rollback&) = delete;
 
-  /// Returns the copy, or null if the transaction has changed nothing. It has the same client ID
+  /// Returns the copy, or null if the transaction has changed nothing. It has the same client ID,
   /// its pending updates, and all that undo needs. Takes as long as loading the document.
   std::unique_ptr<Doc> earlier_copy() const;
   /// Ends the transaction. Throws the first exception of its callbacks.

@@ -4,7 +4,7 @@
 #include <array>
 #include <ranges>
 
-#include "base/last_resort.hpp"
+#include "base/log.hpp"
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
 #include "object/roots.hpp"
@@ -144,10 +144,9 @@ void Copies::warn_if_unwritten(const content::Tree& tree, const Path& path, cons
       content::project(to_json(tree.find(path).element), *options.shape) == value)
     return;
   has_warned_ = true;
-  log::warn_anyway("object", "the value assigned to the view of " +
-                                 Value(to_pointer(path)).to_json() +
-                                 " equals the copy that was last read there, so the changes of "
-                                 "other clients stay: use set() to overwrite them, or draft()");
+  log::warning("object", "the value assigned to the view of " + Value(to_pointer(path)).to_json() +
+                             " equals the copy that was last read there, so the changes of "
+                             "other clients stay: use set() to overwrite them, or draft()");
 }
 
 Result<void> Copies::assign(content::Tree& tree, const detail::Target& target, const Path& path,

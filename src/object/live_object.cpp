@@ -9,7 +9,6 @@
 
 #include "base/callbacks.hpp"
 #include "base/check.hpp"
-#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "content/strict_lists.hpp"
 #include "crdt/inspect.hpp"
@@ -330,7 +329,7 @@ void LiveObject::end_change(std::exception_ptr thrown) {
     if (!moves.empty() && log_.has_hub) marks.moves = content::moves_of(moves);
     if (!log_.has_hub && (!moves.empty() || log_.has_replaced_element) &&
         !std::exchange(has_warned_of_doubling_, true))
-      log::warn_anyway("object", content::doubling_warning(url()));
+      log::warning("object", content::doubling_warning(url()));
     // A copy that yielded to a rival would take the moved record along.
     for (const crdt::Move& move : marks.moves) marks.units.remove(move.to.client, move.to.clock, 1);
     events_->on_local_update(std::move(made));

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "bus/creation_access.hpp"
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
 #include "sync/queue/kept.hpp"
@@ -36,6 +37,8 @@ class PendingCreation {
   const SharedBytes& first() const { return first_; }
   /// Whether any object at the URL will do, as for Syncer::open().
   bool merges() const { return creation_.merges(); }
+  /// Whether it is of an open() that must not merge into a room that is open to all.
+  bool restricts() const { return merges() && bus::restricts(creation_.access); }
   /// Lets the later edits go to an object with another initial state. This is not stored.
   void take_any() { takes_any_ = true; }
   bool takes_any() const { return takes_any_; }

@@ -8,6 +8,7 @@
 #include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
+#include "bus/creation_access.hpp"
 #include "bus/grants.hpp"
 #include "bus/incarnation.hpp"
 #include "crdt/harmful_removals.hpp"
@@ -153,6 +154,10 @@ void Replica::created(const bus::Created& created, bool lacks) {
 
 bool Replica::select(Value only) {
   if (only == selection_.wanted) return false;
+  // The program may rely on the whole of a stored copy while it is offline.
+  if (!empty_ && context_->has_data_file() && selection_.wanted.is_null() &&
+      selection_.held.is_null())
+    return false;
   selection_.wanted = std::move(only);
   if (empty_) selection_.ask(false);
   if (empty_ || phase_ == Phase::kEnded || creation_.is_open()) return true;
@@ -281,6 +286,14 @@ void Replica::subscribe_later(Want want) {
 void Replica::answered(Want asked, Result<Answer> answer) {
   if (phase_ != Phase::kSubscribing) return;  // The connection broke; on_up() asks again.
   phase_ = Phase::kDown;
+  // The room that a Yjs client has opened in the place of a lost object is no successor of it.
+  if (const auto* room = answer.ok() ? std::get_if<bus::Subscribed>(&answer->body) : nullptr;
+      room != nullptr && position_ && !owner_.empty() && room->position.seq == 0 &&
+      bus::is_open_room(room->owner, room->access)) {
+    context_->request(bus::Unsubscribe{.channel = room->channel}, Repeat::kNo,
+                      [](const Result<Answer>&) {});
+    answer = Error(Code::kNotFound, "there is no object at " + url_);
+  }
   if (!answer.ok() && answer.error().reason() == bus::kViewChanged) {
     recovery_.require_download();
     return subscribe(Want::kRebuild);

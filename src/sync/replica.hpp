@@ -86,6 +86,8 @@ class ReplicaContext {
 
   // For replicas with a journal.
   virtual std::int64_t wall_ms() const = 0;
+  /// Whether the journals outlast the process.
+  virtual bool has_data_file() const = 0;
   /// Whether a copy of the object is followed here.
   virtual bool follows(const std::string& url) const = 0;
   /// Whether it has a copy here, which may be closed.
@@ -169,6 +171,7 @@ class Replica final : public object::LiveObjectEvents,
 
   /// Whether it is the copy of an object that a room has, and not one that is to be created yet.
   bool confirmed() const { return !creation_.is_open(); }
+  const WriteRights& rights() const { return rights_; }
 
   /// Goes on where the data file left it. `doc` was made of the same. Before on_up().
   void restore(const Kept& kept);
@@ -178,7 +181,8 @@ class Replica final : public object::LiveObjectEvents,
   /// The object has to keep to this from here on (null: to nothing); what is here now counts as
   /// right. A partial copy leaves the check to the room, since it may lack required members.
   void use_schema(const Value& schema, bool is_partial = false);
-  /// Subscribes to these paths from now on; null: to all. Returns whether that is a change.
+  /// Subscribes to these paths from now on; null: to all. Returns whether that is a change. A
+  /// whole copy in a data file stays whole.
   bool select(Value only);
   /// Ends it, and what is kept of it. Local changes go with it.
   void forget(const Error& why);
@@ -288,7 +292,7 @@ class Replica final : public object::LiveObjectEvents,
   void send_create();
   void create_answered(Result<Answer> answer, bool lacks);
   void meet_existing(const Error& error);
-  void decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote);
+  void decide_existing(const Error& error, const Result<bus::Subscribed>& found);
   void join_existing();
   /// `keeps_edits`: the queue is made again there, by value.
   void take_existing(bool keeps_edits = false);

@@ -197,7 +197,7 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
 /// Looks at the object that has this URL already, so that whoever decides can see it.
 void Replica::meet_existing(const Error& error) {
   // open() asked for whichever object is there.
-  if (creation_.merges() && edits_.empty()) return take_existing();
+  if (creation_.merges() && edits_.empty() && !creation_.restricts()) return take_existing();
   if (!resolver_.has_hook() && !creation_.merges()) {
     hold(error);
     return context_->on_rejected(*this, error);
@@ -210,19 +210,24 @@ void Replica::meet_existing(const Error& error) {
         const auto self = weak.lock();
         if (!self || self->attempt_ != attempt || self->phase_ != Phase::kSubscribing) return;
         self->phase_ = Phase::kDown;
-        std::unique_ptr<crdt::Doc> remote;
-        if (answer.ok()) {
-          if (const auto* subscribed = std::get_if<bus::Subscribed>(&answer->body)) {
-            remote = std::make_unique<crdt::Doc>(crdt::DocOptions{});
-            for (const bus::Part& part : subscribed->missing)
-              if (!remote->apply_update_v1(*part.update).ok()) remote = nullptr;
-          }
-        }
-        self->decide_existing(error, std::move(remote));
+        self->decide_existing(error, expect<bus::Subscribed>(std::move(answer)));
       });
 }
 
-void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote) {
+void Replica::decide_existing(const Error& error, const Result<bus::Subscribed>& found) {
+  if (creation_.restricts() && !found.ok() && found.error().code() != Code::kDenied)
+    return subscribe_later(want_);
+  if (creation_.restricts() && found.ok() && bus::is_open_room(found->owner, found->access)) {
+    hold(bus::open_room_error(url_));
+    return context_->on_rejected(*this, bus::open_room_error(url_));
+  }
+  if (creation_.merges() && edits_.empty()) return take_existing();
+  std::unique_ptr<crdt::Doc> remote;
+  if (found.ok()) {
+    remote = std::make_unique<crdt::Doc>(crdt::DocOptions{});
+    for (const bus::Part& part : found->missing)
+      if (remote && !remote->apply_update_v1(*part.update).ok()) remote = nullptr;
+  }
   // With the same beginning, a merge adds only the local edits.
   if (creation_.merges() && remote && creation_.began_like(*remote)) return join_existing();
   if (!resolver_.has_hook()) {

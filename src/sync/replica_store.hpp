@@ -25,7 +25,7 @@ inline constexpr std::uint64_t kSubjectStoreFormat = 3;
 
 struct StoreOwner {
   std::string identity;
-  /// The subject_of() the last provider's token that a hub has accepted for it, or empty.
+  /// The subject_of() the last token that a hub has accepted for it, or empty.
   std::string subject = {};
 };
 

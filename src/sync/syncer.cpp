@@ -85,13 +85,12 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       random_(random),
       identity_(options.link.identity),
       options_(std::move(options)),
-      replica_options_{
-          .typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
-          .has_strict_lists = options_.strict_lists,
-          .merges_when_slow = options_.merge_when_slow,
-          .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
-          .app_version = options_.link.app_version,
-          .on_conflict = options_.on_conflict},
+      replica_options_{.typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
+                       .has_strict_lists = options_.strict_lists,
+                       .merges_when_slow = options_.merge_when_slow,
+                       .has_data_file = has_data_file(),
+                       .app_version = options_.link.app_version,
+                       .on_conflict = options_.on_conflict},
       store_(options_.storage == nullptr
                  ? nullptr
                  : std::make_unique<ReplicaStore>(

@@ -37,8 +37,8 @@ template <typename T>
 using Done = std::function<void(Result<T>)>;
 
 struct CreateRequest {
-  /// A preset's name or a rule set.
-  Value access = "owner";
+  /// As bus::creation_access() returns it.
+  Value access = {};
   std::vector<std::string> invite;
   bool durable = true;
   /// A JSON Schema (docs/guides/schemas.md) that the object has to keep to; null: none.
@@ -322,6 +322,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_violation(Replica& replica, const Error& error) override;
   void on_ended(Replica& replica) override;
   std::int64_t wall_ms() const override { return clock_.wall_ms(); }
+  bool has_data_file() const override {
+    return options_.storage != nullptr && !options_.is_storage_volatile;
+  }
   bool follows(const std::string& url) const override { return replicas_.contains(url); }
   bool has_copy(const std::string& url) const override { return follows(url) || is_closed(url); }
   const Error* damaged(const std::string& url) const override {

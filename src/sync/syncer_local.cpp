@@ -17,18 +17,18 @@ LocalPorts Syncer::local_ports() {
   const auto on_rejected = [this](const std::string& url, const Error& why) {
     if (options_.hooks.on_rejected) options_.hooks.on_rejected(url, why);
   };
-  return {
-      .context = context(),
-      .replicas = replicas_,
-      .closed = closed_.get(),
-      .storage = {executor_, clock_, store_ ? *options_.storage : memory_, options_.storage_hooks},
-      .sha256 = options_.sha256,
-      .has_own_host = options_.has_own_host,
-      .after_attempt = std::bind_front(&Syncer::after_attempt, this),
-      .sync_copy = std::bind_front(&Syncer::sync_copy, this),
-      .shelve = shelve,
-      .on_requests_changed = [this] { status_.note_write(); },
-      .on_rejected = on_rejected};
+  return {.context = context(),
+          .replicas = replicas_,
+          .closed = closed_.get(),
+          .storage = {executor_, clock_, store_ ? *options_.storage : memory_,
+                      options_.storage_hooks, !store_},
+          .sha256 = options_.sha256,
+          .has_own_host = options_.has_own_host,
+          .after_attempt = std::bind_front(&Syncer::after_attempt, this),
+          .sync_copy = std::bind_front(&Syncer::sync_copy, this),
+          .shelve = shelve,
+          .on_requests_changed = [this] { status_.note_write(); },
+          .on_rejected = on_rejected};
 }
 
 void Syncer::after_attempt(std::function<void()> then) {

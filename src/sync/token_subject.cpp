@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 8> kPerTokenClaims{"exp", "iat",   "nbf",
 }  // namespace
 
 std::string subject_of(std::string_view token) {
-  if (!access::has_foreign_subject(token)) return {};
+  if (!access::has_foreign_subject(token)) return std::string(token.empty() ? "" : kOtherToken);
   const Value claims = access::payload_of(token);
   // Without `sub`, the hub takes the user from a claim that only it knows.
   const bool has_subject = claims.find("sub") != nullptr;

@@ -6,8 +6,11 @@
 
 namespace syncline::sync {
 
-/// Returns a text that is equal for the tokens of one user, and differs between users. It is empty
-/// if `token` is no JWT, or names an identity itself. The signature is not checked.
+/// The subject of a token that is no JWT, or names an identity itself.
+inline constexpr std::string_view kOtherToken = "-";
+
+/// Returns a text that is equal for a provider's tokens of one user, and differs between users. It
+/// is empty only if `token` is. The signature is not checked.
 std::string subject_of(std::string_view token);
 
 }  // namespace syncline::sync

@@ -53,7 +53,7 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   owns_ = identity_ == owner || role == access::Role::kOwner ||
           (role == access::Role::kNone && access::is_anonymous(owner));
   is_judged_by_path_ = may_write == "paths" && role != access::Role::kAdmin;
-  if (!is_judged_by_path_) return;
+  if (!is_judged_by_path_ || access.is_null()) return;
   foresight_ = access::Foresight::of(access, identity_, owns_);
   const Result<access::Rules> rules = access::Rules::parse_printed(access);
   may_deny_edits_ = !rules.ok() || rules->needs_paths();

@@ -32,6 +32,8 @@ class WriteRights {
   /// Takes the verdict of an earlier run, or a lost grant, as a hint until the next learn().
   void restore(bool was_read_only) { was_read_only_ = was_read_only; }
 
+  /// Null until the hub has named them, or the program for a new object.
+  const Value& rules() const { return access_; }
   bool is_read_only() const { return is_read_only_; }
   bool was_read_only() const { return was_read_only_; }
   bool has_path_rules() const { return foresight_.has_value(); }

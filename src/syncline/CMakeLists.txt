@@ -16,6 +16,7 @@ syncline_layer(syncline SOURCES
   peer_commands.cpp
   rekey_data.cpp
   runtime.cpp
+  secret_file.cpp
   syncer.cpp
   syncer_async.cpp
   syncer_history.cpp

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "access/claims.hpp"
+#include "bus/creation_access.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "object/live_object.hpp"
@@ -214,6 +215,9 @@ bool Client::import(const std::string& url, const Bytes& update, const CreateOpt
   const DataObject object = ask<DataObject>(runtime_, [&](auto done) {
                               syncer_->subscribe_existing(url, *why, handle(std::move(done)));
                             }).get(kAnyTime);
+  if (bus::restricts(options.access) && object.owner().empty() &&
+      bus::is_open_room("", describe(url)["access"]))
+    throw bus::open_room_error(url);
   refused_->reset();
   bool is_known = false;
   {

@@ -29,7 +29,8 @@ bool holds_subject(const Value& claim, const std::string& subject) {
 /// Whether a hub may name `owner` for a provider's token that lacks the owner's stored subject.
 bool may_be_owners(const Value& claims, const sync::StoreOwner& owner) {
   // Without `sub`, the subject consists of claims that may have changed.
-  if (!owner.subject.empty() && claims.find("sub") != nullptr) return false;
+  if (!owner.subject.empty() && owner.subject != sync::kOtherToken && claims.find("sub") != nullptr)
+    return false;
   if (owner.identity == bus::kAnonymous) return true;
   // A hub makes the identity from one claim. Only the hub knows which.
   const std::string_view rest = std::string_view(owner.identity).substr(kIdentityScheme.size());
@@ -42,16 +43,24 @@ bool may_be_owners(const Value& claims, const sync::StoreOwner& owner) {
 std::string FileUser::identify(SyncerOptions& options, const sync::StoreOwner& owner) {
   const auto deadline = std::chrono::steady_clock::now() + kUserCheckTimeout;
   const std::optional<std::string> token = fetch_token(options);
-  if (!token || (token->empty() && !options.new_token)) return owner.identity;
+  if (!token) return owner.identity;
+  if (token->empty()) {
+    const bool needs_token = !owner.subject.empty() || options.new_token;
+    if (!needs_token || owner.identity == bus::kAnonymous) return owner.identity;
+    throw Error(Code::kUnauthenticated, "signed_out",
+                "no user is signed in, and the data file is a user's: give it her token, or set "
+                "her identity");
+  }
   if (std::string bearer = access::bearer_of(*token); bus::identity_url(bearer).ok()) return bearer;
   const std::string subject = sync::subject_of(*token);
-  if (!subject.empty() && subject == owner.subject) return owner.identity;
+  const bool is_providers = subject != sync::kOtherToken;
+  if (is_providers && subject == owner.subject) return owner.identity;
   try {
     const std::string named = ask_identity(options.hub, {options.proxy, options.headers}, *token,
                                            deadline - std::chrono::steady_clock::now());
     return named == bus::kAnonymous ? owner.identity : named;
   } catch (const Error& error) {
-    if (!subject.empty() && !may_be_owners(access::payload_of(*token), owner))
+    if (is_providers && !may_be_owners(access::payload_of(*token), owner))
       throw Error(
           Code::kConflict, "other_identity",
           "the data file belongs to " + owner.identity +

@@ -31,7 +31,9 @@ class FileUser {
   /// is late, it is replaced by a function that first waits for that call.
   ///
   /// Throws kConflict "other_identity" for the token of a user whom only the hub could name, and
-  /// kUnauthenticated if the hub rejects a token that is no JWT.
+  /// kUnauthenticated if the hub rejects a token that is no JWT. Throws kUnauthenticated
+  /// "signed_out" if the token function returns "", or if the file was used with a token and there
+  /// is none.
   std::string identify(SyncerOptions& options, const sync::StoreOwner& owner);
 
  private:

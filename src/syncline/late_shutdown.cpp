@@ -1,5 +1,4 @@
 #include "syncline/late_shutdown.hpp"
-#include "base/last_resort.hpp"
 
 #include <algorithm>
 #include <condition_variable>
@@ -7,6 +6,8 @@
 #include <list>
 #include <mutex>
 #include <thread>
+
+#include "base/log.hpp"
 
 namespace syncline {
 namespace {
@@ -30,8 +31,8 @@ void wait_at_exit() {
   wait_for_late_shutdowns();
   const std::lock_guard lock(late_shutdowns().mutex);
   if (!late_shutdowns().running.empty())
-    log::warn_anyway(
-        "syncline", "the program exits inside a syncer's callback, so its last writes may be lost");
+    log::warning("syncline",
+                 "the program exits inside a syncer's callback, so its last writes may be lost");
 }
 
 }  // namespace

@@ -1,12 +1,8 @@
 #include "syncline/local_peer.hpp"
 
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
 #include "adapters/asio/broadcast.hpp"
-#include "adapters/os/file.hpp"
-#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "base/log.hpp"
@@ -14,47 +10,26 @@
 #include "encoding/json.hpp"
 #include "peer/peer.hpp"
 #include "ssb/keys.hpp"
+#include "syncline/secret_file.hpp"
 
 namespace syncline::detail {
 namespace {
 
 namespace os = adapters::os;
 
-Error file_error(const std::string& action, const std::string& path, std::error_code cause) {
-  return {Code::kInternal, "cannot " + action + " " + path + ": " + cause.message()};
-}
-
-/// The key must be durable before any entry is signed with it.
-void write_key_file(const std::string& directory, const std::string& path, std::string_view text) {
-  const std::string draft = path + ".new";
-  std::error_code failed;
-  std::filesystem::remove(os::to_path(draft), failed);
-  if (std::optional<os::File> file = os::File::open(draft, os::File::Mode::kCreateSecret, failed)) {
-    failed = file->write(text);
-    if (!failed) failed = file->flush();
-  }
-  if (!failed) std::filesystem::rename(os::to_path(draft), os::to_path(path), failed);
-  if (!failed) failed = os::flush_directory(directory);
-  if (failed) throw file_error("write", path, failed);
-}
-
 ssb::KeyPair load_or_make_keys(ssb::Crypto& crypto, const std::string& directory) {
   const ssb::KeyPair fresh = crypto.key_pair(crypto.random<ssb::Key>());
   if (directory.empty()) return fresh;
   const std::string path = directory + "/secret";
-  std::error_code failed;
-  const std::optional<os::File> file = os::File::open(path, os::File::Mode::kRead, failed);
-  if (failed == std::errc::no_such_file_or_directory) {
-    write_key_file(directory, path, ssb::write_secret(fresh));
+  std::optional<Bytes> text = read_secret_file(path, ssb::tuning::kSecretBytesMax + 1);
+  if (!text) {
+    // The key must be durable before any entry is signed with it.
+    write_secret_file(path, ssb::write_secret(fresh));
     log::info("peer", "made a new key in " + path + ": back it up, and keep it private");
     return fresh;
   }
-  Bytes text(ssb::tuning::kSecretBytesMax + 1);
-  const std::size_t size =
-      file ? file->read({reinterpret_cast<char*>(text.data()), text.size()}, failed) : 0;
-  if (failed) throw file_error("read", path, failed);
-  const Result<ssb::KeyPair> keys = ssb::parse_secret(crypto, text_of(text).substr(0, size));
-  crypto.wipe(text);
+  const Result<ssb::KeyPair> keys = ssb::parse_secret(crypto, text_of(*text));
+  crypto.wipe(*text);
   if (!keys.ok()) throw Error(Code::kInternal, path + ": " + keys.error().message());
   return *keys;
 }

@@ -211,7 +211,7 @@ Running ticket(const Call& c) {
 using C = const Call&;
 
 constexpr std::string_view kUrlOnly = R"({"url": null})";
-constexpr std::string_view kCreation = R"({"url": null, "initial": null, "access": "owner",
+constexpr std::string_view kCreation = R"({"url": null, "initial": null, "access": null,
     "invite": [], "durable": true, "schema": null, "min_app_version": 0, "members": null})";
 constexpr std::string_view kList = R"({"glob": null, "only": [], "after": "", "limit": 1000,
     "where": null, "order": [], "search": "", "search_in": [], "count": false, "versions": false,

@@ -70,6 +70,9 @@ class Runtime final : public detail::Waiter, public std::enable_shared_from_this
   /// called, and each unfinished result fails. Under the executor.
   void abandon() { abandoned_ = true; }
   bool abandoned() const { return abandoned_; }
+  /// The user's data is deleted, so her lists must show none of it.
+  void note_wipe() { is_wiped_ = true; }
+  bool is_wiped() const { return is_wiped_; }
   /// Runs the callbacks of all results that are left. REQUIRES: abandoned or stopped.
   void finish_awaited();
   /// Waits until no thread is in poll() or wait(). REQUIRES: abandoned.
@@ -85,6 +88,7 @@ class Runtime final : public detail::Waiter, public std::enable_shared_from_this
   Handle admit_caller();
 
   std::atomic<bool> abandoned_ = false;
+  std::atomic<bool> is_wiped_ = false;
   std::atomic<int> callers_ = 0;
   std::atomic<std::thread::id> unlocked_by_;
   /// Keeps `loop_` alive during post().

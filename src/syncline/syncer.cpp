@@ -10,7 +10,6 @@
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "adapters/sqlite/wipe.hpp"
-#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "host/loopback_connector.hpp"
@@ -18,11 +17,12 @@
 #include "sync/queue/delayed_storage.hpp"
 #include "sync/token_subject.hpp"
 #include "syncline/ask_identity.hpp"
+#include "syncline/closing.hpp"
 #include "syncline/create_request.hpp"
 #include "syncline/edition.hpp"
 #include "syncline/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
-#include "syncline/sign_out.hpp"
+#include "syncline/secret_file.hpp"
 #include "syncline/syncer_impl.hpp"
 #include "syncline/token_source.hpp"
 
@@ -91,11 +91,24 @@ ConflictHook guarded(const Runtime& runtime, ConflictHook hook) {
 
 /// Whoever the token is for, where the program does not say who it is.
 sync::StoreOwner user_of(const SyncerOptions& options) {
-  if (!options.identity.empty()) return {options.identity};
+  const bool has_token = !options.token.empty() || options.new_token || options.async_token;
+  if (!options.identity.empty())
+    return {options.identity, std::string(has_token ? sync::kOtherToken : "")};
   const std::string token = options.new_token ? options.new_token() : options.token;
   if (!options.hub.empty() && access::has_foreign_subject(token))
     return {ask_identity(options.hub, route_of(options), token), sync::subject_of(token)};
-  return {access::bearer_of(token)};
+  return {access::bearer_of(token), sync::subject_of(token)};
+}
+
+/// `dropped` has the number of changes for each URL.
+Result<void> require_none(const std::map<std::string, std::size_t>& dropped) {
+  if (dropped.empty()) return {};
+  const auto& [url, count] = *dropped.begin();
+  const std::string more = " and those of " + std::to_string(dropped.size() - 1) + " more objects";
+  return Error(Code::kConflict, "unsent_edits",
+               url + ": the syncer has ended before the hub acknowledged " +
+                   sync::changes_text(count) + (dropped.size() > 1 ? more : "") +
+                   ", which may be lost; wait for flush(), or for save() with a data file");
 }
 
 }  // namespace
@@ -148,11 +161,11 @@ void Syncer::Impl::open_data(SyncerOptions& options) {
     throw Error(Code::kConflict, "other_use",
                 options.data + " is the client data file of " + known->identity +
                     ": set hub, or choose another file");
-  if (!identity.empty() || options.peer) return;
+  if (options.peer || (known && !identity.empty())) return;
   const sync::StoreOwner user =
       known ? sync::StoreOwner{file_user_.identify(options, *known)} : user_of(options);
   identity = checked_identity(user.identity);
-  if (user.subject.empty()) return;
+  if (user.subject.empty() || hosts) return;
   // The syncer may end before its first connection, which would store the subject.
   std::optional<sync::ReplicaStore> store;
   wait_for<Unit>(*runtime, [&](auto done) {
@@ -207,9 +220,13 @@ void Syncer::Impl::open(const SyncerOptions& options) {
         {.url = declined.url, .what = declined.what, .by = declined.by, .reason = declined.reason});
   };
   hooks.on_rejected = [this](const std::string& object, const Error& error) {
-    if (rejections.empty())
-      log::warn_anyway("sync", "a write to " + object + " was rejected (" +
-                                   std::string(error.reason()) + "): " + error.message());
+    if (rejections.empty()) {
+      const Error unheard_error(error.code(), std::string(error.reason()),
+                                "a write to " + object + " was rejected (" +
+                                    std::string(error.reason()) + "): " + error.message());
+      log::warning("sync", unheard_error.message());
+      if (host || !has_data()) unheard.add(unheard_error);
+    }
     rejections.call(object, error);
   };
   hooks.on_throttled = [this](const Error& why) {
@@ -260,15 +277,22 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
                                         host::HostOptions{.sha256 = adapters::sha256});
   host->file_sweep()->start();
   if (options.listen.empty()) return;
-  host->links().configure(host::draw_link_secret(runtime->random()), adapters::hmac_sha256);
+  const std::string secret = has_data() ? data_file_ + (peer ? "/" : "-") + kLinkSecretFile : "";
+  host->links().configure(link_secret_at(secret, runtime->random()), adapters::hmac_sha256);
   hub = std::make_unique<hub::Hub>(
       executor, executor, runtime->random(), runtime->network(), *host,
       hub::HubOptions{.listen = options.listen, .compression = options.compression});
   hub->start().or_throw();
 }
 
+Syncer::Impl::~Impl() {
+  if (is_stopped_) return;
+  if (const Result<void> stopped = stop(); !stopped.ok())
+    log::warning("syncline", stopped.error().message());
+}
+
 void Syncer::Impl::destroy(Impl* impl) {
-  if (impl->is_wiped_ || !impl->runtime->inside()) return delete impl;
+  if (impl->is_stopped_ || !impl->runtime->inside()) return delete impl;
   const Executor::Guard guard = impl->runtime->enter();  // A token function runs without the lock.
   impl->closed = true;
   impl->runtime->abandon();
@@ -277,12 +301,23 @@ void Syncer::Impl::destroy(Impl* impl) {
   shut_down_later(impl->runtime, [impl] { delete impl; });
 }
 
-void Syncer::Impl::warn_of_dropped_writes() const {
-  if (!data_file_.empty() || is_wiped_) return;
-  for (const auto& [url, count] : syncer->unacknowledged())
-    log::warn_anyway("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
-                                     sync::changes_text(count) +
-                                     ", which may be lost; wait for flush(), or set a data file");
+void Syncer::Impl::save(sync::Done<void> done) {
+  if (!has_data())
+    return done(
+        Error(Code::kMalformed, "save() needs the option \"data\"; flush() waits for the hub"));
+  host ? syncer->save_at_host(std::move(done)) : syncer->save(std::move(done));
+}
+
+/// A disk that is only slow has not failed: the storage finishes its writes before it closes.
+bool Syncer::Impl::can_save() {
+  const auto is_saved = std::make_shared<std::optional<bool>>();
+  {
+    const Executor::Guard guard = runtime->executor().enter();
+    save([is_saved](const Result<void>& saved) { *is_saved = saved.ok(); });
+  }
+  runtime->executor().run_until([is_saved] { return is_saved->has_value(); }, kFlushTimeout);
+  const Executor::Guard guard = runtime->executor().enter();
+  return is_saved->value_or(true);
 }
 
 void Syncer::Impl::flush_until(Duration deadline) {
@@ -343,12 +378,19 @@ void Syncer::Impl::sign_out(std::chrono::milliseconds timeout) {
 
 void Syncer::Impl::wipe() {
   require_wipeable("wipe()");
-  if (is_wiped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");
-  stop();
+  if (is_stopped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");
+  (void)stop();
+  runtime->note_wipe();
   if (!data_file_.empty()) adapters::wipe_database(data_file_).or_throw();
 }
 
-void Syncer::Impl::stop() {
+void Syncer::Impl::close() {
+  if (is_stopped_.exchange(true)) return;
+  stop().or_throw();
+  unheard.tell(unheard.told()).or_throw();
+}
+
+Result<void> Syncer::Impl::stop() {
   // A running token function holds up the syncer's thread, and must not use up the time to flush.
   runtime->enter_between_tasks().reset();
   finish_deletions();
@@ -356,18 +398,20 @@ void Syncer::Impl::stop() {
   flush_until(deadline);
   // Other threads and callbacks may have written meanwhile, and may go on until the objects end.
   Executor::Guard ending = runtime->enter_between_tasks();
+  bool is_kept = true;
   if (!syncer->unacknowledged().empty()) {
     closed = true;
     syncer->abandon();
     ending.reset();
     flush_until(deadline);
+    is_kept = can_save();
     ending = runtime->enter_between_tasks();
   }
+  const Result<void> outcome = is_kept ? Result<void>() : require_none(syncer->unacknowledged());
   const auto stopped = std::make_shared<bool>(host == nullptr);
   {
     const Executor::Guard guard = std::move(ending);
     closed = true;
-    warn_of_dropped_writes();
     end_syncer();
     const auto done = [stopped] { *stopped = true; };
     if (hub) {
@@ -378,6 +422,7 @@ void Syncer::Impl::stop() {
   }
   runtime->executor().run_until([stopped] { return *stopped; }, kStopTimeout);
   tear_down();
+  return outcome;
 }
 
 void Syncer::Impl::end_syncer() {
@@ -498,7 +543,24 @@ Pending<Unit> Syncer::set_auto_compact(const std::string& url, bool enabled) {
 }
 
 Pending<Unit> Syncer::flush() {
-  return impl_->ask<Unit>([&](auto done) { impl_->syncer->flush(unit(std::move(done))); });
+  Impl& impl = *impl_;
+  const auto result = std::make_shared<detail::PendingState<Unit>>();
+  const Executor::Guard guard = impl.runtime->executor().enter();
+  impl.require_open();
+  impl.syncer->flush(
+      [&impl, awaited = std::weak_ptr(result), told = impl.unheard.told()](Result<void> flushed) {
+        // A caller that has given up hears of no rejection.
+        const auto state = awaited.lock();
+        if (!state || state->done) return;
+        if (flushed.ok()) flushed = impl.unheard.tell(told);
+        if (flushed.ok()) {
+          state->value = std::make_unique<Unit>();
+        } else {
+          state->error = std::make_unique<Error>(flushed.error());
+        }
+        impl.runtime->complete(*state);
+      });
+  return {result, impl.runtime};
 }
 
 Pending<Unit> Syncer::catch_up(const std::string& url) {
@@ -506,13 +568,7 @@ Pending<Unit> Syncer::catch_up(const std::string& url) {
 }
 
 Pending<Unit> Syncer::save() {
-  return impl_->ask<Unit>([&](auto done) {
-    if (!impl_->has_data())
-      return done(
-          Error(Code::kMalformed, "save() needs the option \"data\"; flush() waits for the hub"));
-    if (impl_->host) return impl_->syncer->save_at_host(unit(std::move(done)));
-    impl_->syncer->save(unit(std::move(done)));
-  });
+  return impl_->ask<Unit>([&](auto done) { impl_->save(unit(std::move(done))); });
 }
 
 void Syncer::Impl::list_hosted(std::vector<std::string> urls,
@@ -586,6 +642,8 @@ void Syncer::poll() { impl_->runtime->poll(); }
 Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout) {
   return syncer.impl_->prepare_sign_out(timeout);
 }
+
+void close_syncer(Syncer& syncer) { syncer.impl_->close(); }
 
 void trace_messages(Syncer& syncer, MessageTrace trace) {
   Syncer::Impl& impl = *syncer.impl_;

@@ -19,8 +19,8 @@ Syncer::Impl* Syncer::Pointer::operator->() const {
 
 void Syncer::Impl::require_open() const {
   if (!closed) return;
-  throw Error(Code::kUnavailable,
-              is_wiped_ ? "the syncer was wiped" : "the syncer was moved from or destroyed");
+  throw Error(Code::kUnavailable, runtime->is_wiped() ? "the syncer was wiped"
+                                                      : "the syncer was moved from or destroyed");
 }
 
 Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,

@@ -22,6 +22,7 @@
 #include "syncline/message_trace.hpp"
 #include "syncline/runtime.hpp"
 #include "syncline/syncer.hpp"
+#include "syncline/unheard_rejections.hpp"
 #include "transport/connector.hpp"
 
 namespace syncline {
@@ -95,9 +96,7 @@ class Notices {
 class Syncer::Impl {
  public:
   explicit Impl(SyncerOptions options);
-  ~Impl() {
-    if (!is_wiped_) stop();
-  }
+  ~Impl();
   /// Deletes `impl`: at once, or after the callback or transaction that the calling thread is in.
   static void destroy(Impl* impl);
 
@@ -105,6 +104,10 @@ class Syncer::Impl {
   Pending<Unit> prepare_sign_out(std::chrono::milliseconds timeout);
   void sign_out(std::chrono::milliseconds timeout);
   void wipe();
+  /// As syncline::close_syncer().
+  void close();
+  /// As Syncer::save(). Under the executor.
+  void save(sync::Done<void> done);
   /// Throws kUnavailable once the syncer is closed.
   void require_open() const;
 
@@ -130,6 +133,7 @@ class Syncer::Impl {
   Notices<OfferNotice> offers;
   Notices<DeclinedNotice> declines;
   Callbacks<const std::string&, const Error&> rejections;
+  UnheardRejections unheard;
   Callbacks<const std::string&, const Error&> violations;
   Callbacks<const Error&> throttles;
   Callbacks<const ConnectionStatus&> connection_changes;
@@ -171,8 +175,9 @@ class Syncer::Impl {
   void require_wipeable(const std::string& call) const;
   void flush_until(Duration deadline);
   void finish_deletions();
-  void stop();
-  void warn_of_dropped_writes() const;
+  bool can_save();
+  /// Errors: kConflict "unsent_edits", for the writes that neither the hub nor `data` has.
+  Result<void> stop();
   void end_syncer();
   void tear_down();
 
@@ -181,7 +186,7 @@ class Syncer::Impl {
   const std::string data_file_;
   sync::StorageHooks storage_hooks_;
   FileUser file_user_;
-  std::atomic<bool> is_wiped_ = false;
+  std::atomic<bool> is_stopped_ = false;
 };
 
 }  // namespace syncline

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/callbacks.hpp"
-#include "base/last_resort.hpp"
+#include "base/log.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
@@ -181,7 +181,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
       shared_records_.note(one);
       if (live->url().starts_with("peer://") &&
           crdt::live_type_at(live->doc(), one.copy) != nullptr && !std::exchange(has_warned_, true))
-        log::warn_anyway(
+        log::warning(
             "object",
             live->url() +
                 ": undo has restored a copy of a removed value, without other peers' concurrent "

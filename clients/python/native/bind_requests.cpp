@@ -6,7 +6,7 @@
 #include "arguments.hpp"
 #include "bindings.hpp"
 #include "content/likeness.hpp"
-#include "syncline/sign_out.hpp"
+#include "syncline/closing.hpp"
 
 namespace syncline::python {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "classes.hpp"
 #include "log_queue.hpp"
+#include "syncline/closing.hpp"
 #include "tuning.hpp"
 
 namespace syncline::python {
@@ -45,6 +46,15 @@ void Session::close() {
   require_own_process();
   require_outside();
   const Entry entry(*this);
+  try {
+    without_gil([&] {
+      wakeups_.reset();
+      if (syncer_) close_syncer(*syncer_);
+    });
+  } catch (const Error&) {
+    end();
+    throw;
+  }
   end();
 }
 

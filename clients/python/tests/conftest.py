@@ -1,5 +1,6 @@
 """Fixtures: real hubs from the command in $SYNCLINE_COMMAND, and syncers that close by themselves."""
 
+import contextlib
 import itertools
 import logging
 from collections.abc import Iterator
@@ -35,7 +36,11 @@ def connect(hub, request):
 
     yield make
     for syncer in reversed(made):
-        syncer.close()
+        # A test may leave unsent or rejected writes behind.
+        with contextlib.suppress(
+            syncline.ConflictError, syncline.DeniedError, syncline.SchemaError
+        ):
+            syncer.close()
 
 
 @pytest.fixture

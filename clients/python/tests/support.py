@@ -68,6 +68,8 @@ class Pair:
 
     def __init__(self, first, second, url, initial):
         self.syncers = first, second
+        for syncer in self.syncers:
+            syncer.on_rejected(lambda *_: None)
         self.ours = first.create(url, initial, access="open")
         self.theirs = second.subscribe(url)
 

@@ -90,7 +90,8 @@ def test_a_remote_change_that_violates_the_schema_is_reported(connect, url):
     bob.subscribe(url)["a"].append(1)
     bob.flush()
     board["a"].append(2)
-    ann.flush()
+    with raises(syncline.SchemaError, "schema"):
+        ann.flush()
     assert [(where, type(error)) for where, error in reports] == [(url, syncline.SchemaError)]
 
 
@@ -162,17 +163,6 @@ def test_a_rejected_edit_is_kept_and_can_be_resumed_or_discarded(connect, ann, u
             bob.flush()
     ann.catch_up(url)
     assert board == {"b": 1}
-
-
-def test_a_rejection_without_a_handler_is_logged(connect, ann, url, caplog):
-    ann.create(url, {"total": 0}, access="open")
-    with connect("bob", poll=True) as bob:
-        report = bob.subscribe(url)
-        ann.set_access(url, "owner")
-        report["total"] = 42
-        bob.flush()
-    assert "rejected (denied)" in caplog.text
-    assert "/total" in caplog.text
 
 
 def test_an_update_that_raises_has_changed_nothing(ann, url):
@@ -331,6 +321,7 @@ def provider_token(claims):
     def encoded(data):
         return base64.urlsafe_b64encode(data).rstrip(b"=")
 
+    claims = {"exp": 2**32, **claims}
     text = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
     return (text + b"." + encoded(hmac.digest(AUTH["secret"].encode(), text, "sha256"))).decode()
 

@@ -244,14 +244,3 @@ def test_a_forked_child_needs_its_own_syncer(hub, url):
             print(board)
     """
     assert run_python(source, hub.url, url) == "forked\n{'child': True}\n"
-
-
-def test_writes_that_closing_drops_are_logged(connect, url, caplog):
-    host = connect("ann", hub=None, listen="127.0.0.1:0")
-    host.create(url, access="open")
-    guest = connect("bob", hub=host.address)
-    board = guest.subscribe(url)
-    host.close()
-    board["a"] = 1
-    guest.close()
-    assert "may be lost" in caplog.text

@@ -85,6 +85,7 @@ void RecordTable::clear() {
 }
 
 void RecordTable::note_change(const std::string& name) {
+  if (ports_.is_volatile) return;
   changed_.insert(name);
   if (!next_commit_) next_commit_ = ports_.executor.after({}, [this] { commit(); });
 }

@@ -34,6 +34,8 @@ struct JournalPorts {
   Clock& clock;
   storage::Storage& storage;
   StorageHooks hooks = {};
+  /// Whether `storage` only stands in for a data file. A RecordTable then stores nothing.
+  bool is_volatile = false;
 };
 
 /// Entries reach the storage in the order of the calls, those of one call all or none. While the

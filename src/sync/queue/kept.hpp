@@ -32,7 +32,7 @@ inline constexpr const char* kMergingNonce = "open:";
 /// Kept::first.
 struct Creation {
   std::string nonce;
-  Value access = "owner";
+  Value access = {};
   std::vector<std::string> invite;
   bool durable = true;
   /// Whether the request has certainly not been sent.

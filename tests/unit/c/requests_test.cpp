@@ -162,6 +162,32 @@ TEST_F(CApi, ExactValuesSurviveAWriteBack) {
     gives(400, syncline_set, copy, "/settings", invalid);
 }
 
+TEST_F(CApi, AWriteBackInPlainJsonLeavesUntouchedValuesAlone) {
+  start_bob({{"exact_values", true}});
+  Json exact = R"({"key": {"$bytes": "AAH/"}, "serial": {"$bigint": "1152921504606846977"},
+      "rounded": {"$bigint": "1152921504606846979"}, "small": {"$bigint": "5"}, "rate": 1,
+      "pumps": [{"id": 1, "key": {"$bytes": "AQ=="}}, {"id": 2, "key": {"$bytes": ""}, "on": 0}]})"_json;
+  ok(syncline_set, copy, "/settings", exact.dump().c_str());
+  ok(syncline_flush, bob, nullptr);
+  asks(0, ann, board, "catch_up");
+
+  Json plain = ok(syncline_get, board, "/settings");
+  plain["rounded"] = plain["rounded"].get<double>();
+  for (Json* const settings : {&plain, &exact}) {
+    (*settings)["rate"] = 2;
+    (*settings)["pumps"].erase(0);
+    (*settings)["pumps"][0]["on"] = 1;
+  }
+  plain["serial"] = 1152921504606846978;
+  exact["serial"]["$bigint"] = "1152921504606846978";
+  ok(syncline_set, board, "/settings", plain.dump().c_str());
+  const std::string key = plain["key"].dump();
+  ok(syncline_set, board, "/settings/key", key.c_str());
+  ok(syncline_flush, ann, nullptr);
+  asks(0, bob, copy, "catch_up");
+  EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
+}
+
 TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
   syncline_undo_history* history = nullptr;
   ok(syncline_undo_new, board, "", nullptr, &history);
@@ -191,7 +217,7 @@ TEST_F(CApi, TheLogReachesItsSink) {
   // Bob has not polled yet, so he writes. His syncer has no listener for the rejection.
   asks(0, ann, nullptr, "set_access", {{"url", kUrl}, {"access", "owner"}});
   ok(syncline_set, copy, "/title", "1");
-  ok(syncline_flush, bob, nullptr);
+  gives(403, syncline_flush, bob, nullptr);
   ok(syncline_set_log_sink, nullptr);
   EXPECT_EQ(log.last["level"], "warning");
   EXPECT_EQ(log.drops, 1);

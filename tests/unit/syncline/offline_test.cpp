@@ -192,13 +192,13 @@ TEST_F(OfflineFile, OpensWhileTheTokenFunctionWaitsForTheUser) {
   token.set_value("");
 }
 
-TEST_F(OfflineFile, OpensOfflineWhileThereIsNoToken) {
+TEST_F(OfflineFile, OpensOfflineAfterAnOutageButNotAfterASignOut) {
   EXPECT_EQ(refused(options()), "none");
   const auto identity_with = [&](std::function<std::string()> new_token) {
     return Syncer({.hub = kNoHub, .data = file_, .new_token = std::move(new_token)}).identity();
   };
   EXPECT_EQ(identity_with([]() -> std::string { throw std::runtime_error("no network"); }), kAlice);
-  EXPECT_EQ(identity_with([] { return std::string(); }), kAlice);
+  EXPECT_THROW(identity_with([] { return std::string(); }), Error);
 }
 
 TEST_F(OfflineFile, WhatWasWrittenOfflineGoesUpWhenAHubIsThere) {

@@ -73,6 +73,7 @@ TEST_P(References, ADraftFindsItsCardsAcrossACompaction) {
 }
 
 TEST_P(References, FollowTheirCardsAcrossARejection) {
+  const Handle listening = bob_.on_rejected([](const std::string&, const Error&) {});
   const LiveText second = ours_["cards"][1]["notes"].text();
   theirs_["cards"].insert(0, kCard);
   alice_.flush().get();

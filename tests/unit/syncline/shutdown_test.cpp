@@ -210,7 +210,7 @@ TEST(ShutdownOffline, PrintsTheWritesThatItDropsWithoutALogSink) {
   // This style starts a new process, in which no other test has installed a sink.
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(drop_two_writes_and_exit(), testing::ExitedWithCode(0),
-              "syncline: .*destroyed before the hub acknowledged 2 local changes");
+              "syncline: .*has ended before the hub acknowledged 2 local changes");
 }
 
 TEST(ShutdownOffline, LogsTheWritesThatItDrops) {
@@ -222,7 +222,7 @@ TEST(ShutdownOffline, LogsTheWritesThatItDrops) {
   });
   drop_two_writes();
   set_log_sink({});
-  EXPECT_NE(logged.find(std::string(kBoard) + ": the syncer was destroyed before the hub "
+  EXPECT_NE(logged.find(std::string(kBoard) + ": the syncer has ended before the hub "
                                               "acknowledged 2 local changes"),
             std::string::npos)
       << logged;

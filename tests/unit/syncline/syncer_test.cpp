@@ -194,8 +194,9 @@ TEST(FacadeSyncer, IsWhomItsTokenIsFor) {
   const auto token = [&keys](const char* identity) {
     const Value grant = Value::object({{"object", "**"}, {"role", "writer"}});
     return keys
-        .sign(Value::object(
-            {{"sub", identity}, {"syncline", Value::object({{"grants", Value::array({grant})}})}}))
+        .sign(Value::object({{"sub", identity},
+                             {"exp", 4e9},
+                             {"syncline", Value::object({{"grants", Value::array({grant})}})}}))
         .take_or_throw();
   };
   HubProcess hub({.hub = {.listen = "127.0.0.1:0"}, .settings = {.keys = keys}});
@@ -203,7 +204,8 @@ TEST(FacadeSyncer, IsWhomItsTokenIsFor) {
   int asked = 0;
   Syncer alice({.hub = url, .new_token = [&] { return ++asked, token(kAlice); }});
   EXPECT_EQ(alice.identity(), kAlice);
-  EXPECT_EQ(alice.create(kBoard, Value::object({{"n", 1}})).get().owner(), kAlice);
+  EXPECT_EQ(alice.create(kBoard, Value::object({{"n", 1}}), {.access = "owner"}).get().owner(),
+            kAlice);
   EXPECT_EQ(asked, 2) << "for the name, and for the connection";
   Syncer bob({.hub = url, .token = token(kBob)});
   EXPECT_FALSE(bob.subscribe(kBoard).get().may_write());

@@ -37,7 +37,11 @@ class AsyncSyncer(Calls, Awaiting):
         return AsyncPeerCommands(self._perform)
 
     async def close(self) -> None:
-        """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
+        """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable.
+
+        It then raises ConflictError with the reason "unsent_edits" if it has dropped writes that no
+        data file has, and otherwise as `flush` does for a rejected write.
+        """
         await self._end(self._close_session)
 
     async def sign_out(self, *, timeout: float = 5) -> None:
@@ -67,8 +71,9 @@ class AsyncSyncer(Calls, Awaiting):
     async def __aenter__(self) -> "Self":
         return self
 
-    async def __aexit__(self, *exception: object) -> None:
-        await self.close()
+    async def __aexit__(self, kind: object, exception: object, traceback: object) -> None:
+        with self._leaving(exception):
+            await self.close()
 
     def _home_loop(self, poll: bool) -> asyncio.AbstractEventLoop:
         if poll:

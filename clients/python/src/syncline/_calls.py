@@ -80,7 +80,7 @@ class Calls(Connection):
         url: str,
         initial: Mapping[str, Any] | None = None,
         *,
-        access: Access = "owner",
+        access: Access | None = None,
         invite: Sequence[str] = (),
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
@@ -89,6 +89,9 @@ class Calls(Connection):
         timeout: float | None = None,
     ) -> Request[DataObject]:
         """Subscribes to an object, and creates it with the other arguments if it does not exist.
+
+        Without `access`, it gets "members" on a hub with tokens, and otherwise "owner". With it, a
+        Yjs room that is open to all and has content raises ConflictError "open_room".
 
         `invite` names identities that may read a private object. Unless `durable`, the hub keeps
         it in memory only. `schema` is a JSON Schema. Programs whose `app_version` is below
@@ -105,7 +108,7 @@ class Calls(Connection):
         url: str,
         initial: Mapping[str, Any] | None = None,
         *,
-        access: Access = "owner",
+        access: Access | None = None,
         invite: Sequence[str] = (),
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
@@ -285,7 +288,10 @@ class Calls(Connection):
 
     @request
     def flush(self, *, timeout: float | None = None) -> Request[None]:
-        """Waits until the hub has stored or rejected every write so far. See `on_rejected`."""
+        """Waits until the hub has stored or rejected every write so far.
+
+        It raises, once, for a rejected write that neither `on_rejected` nor a data file has.
+        """
         return Request("flush", timeout)
 
     @request

@@ -309,7 +309,13 @@ class Connection(ABC):
         if self._dispatcher.tokens and not self.closed:
             # The last writes may need this token.
             self._dispatcher.tokens.wait(self._lock_timeout)
-        self._session.close()
+        try:
+            self._session.close()
+        finally:
+            if self.closed:
+                self._release()
+
+    def _release(self) -> None:
         if self._dispatcher.tokens:
             self._dispatcher.tokens.close()
         with contextlib.suppress(ValueError):
@@ -319,6 +325,16 @@ class Connection(ABC):
         if self._dispatcher.loop is None:
             self._dispatcher.deliver()
         report_log_records()
+
+    @contextlib.contextmanager
+    def _leaving(self, exception: object) -> Iterator[None]:
+        """Logs a failure to close, if that would hide the `exception` of a `with` block."""
+        try:
+            yield
+        except Error as error:
+            if exception is None:
+                raise
+            log.warning("%s", error)
 
     def _sign_out_request(self, timeout: float) -> Request[None]:
         """The wait before a sign-out. The library ends it, since each finished object extends it."""

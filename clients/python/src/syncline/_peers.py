@@ -206,7 +206,7 @@ class _Commands:
         expires_in: float | None = None,
         timeout: float | None = None,
     ) -> Request[str]:
-        """Returns a ticket that admits one peer, within `expires_in` seconds if that is given."""
+        """Returns a ticket that admits one peer, within `expires_in` seconds or seven days."""
         return Request("ticket", timeout, {"url": url, "role": role, "expires_in": expires_in})
 
     @request

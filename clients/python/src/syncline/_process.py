@@ -111,7 +111,7 @@ def _close_all() -> None:
         try:
             close()
         except Error as error:
-            log.warning("cannot close a syncer at exit, so its last writes may be lost: %s", error)
+            log.warning("a syncer's last writes may be lost at exit: %s", error)
 
 
 def _disown_all() -> None:

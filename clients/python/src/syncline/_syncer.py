@@ -37,7 +37,11 @@ class Syncer(Calls, Blocking):
         self._dispatcher.deliver()
 
     def close(self) -> None:
-        """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
+        """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable.
+
+        It then raises ConflictError with the reason "unsent_edits" if it has dropped writes that no
+        data file has, and otherwise as `flush` does for a rejected write.
+        """
         self._close_session()
 
     def sign_out(self, *, timeout: float = 5) -> None:
@@ -60,8 +64,9 @@ class Syncer(Calls, Blocking):
     def __enter__(self) -> "Self":
         return self
 
-    def __exit__(self, *exception: object) -> None:
-        self.close()
+    def __exit__(self, kind: object, exception: object, traceback: object) -> None:
+        with self._leaving(exception):
+            self.close()
 
     def _home_loop(self, poll: bool) -> None:
         return None
