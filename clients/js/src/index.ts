@@ -33,6 +33,7 @@ export type { DataObjectEvents, Rejection } from "./rejected/events.js";
 export type { RejectedEdit } from "./rejected/rejected.js";
 export type { RecordPath, Write } from "./rejected/writes.js";
 export { indexedDbStorage } from "./storage/indexeddb.js";
+export type { IndexedDbOptions } from "./storage/indexeddb.js";
 export type { RecordChange, Storage } from "./storage/storage.js";
 export type { Answerer, Question } from "./protocol/questions.js";
 export type { Cause, Change, Path } from "./document/changes.js";

@@ -11,13 +11,22 @@ type OpDatabase = { execute(sql: string, parameters: Parameter[]): Promise<{ row
 export type SqliteDatabase = ExpoDatabase | OpDatabase;
 
 /** Each query selects some of these columns. */
-type Row = { url: string; key: string; value: Uint8Array | ArrayBuffer | null };
+type Row = {
+  url: string;
+  key: string;
+  value: Uint8Array | ArrayBuffer | null;
+  auto_vacuum?: number;
+};
 type Query = (sql: string, parameters: Parameter[]) => Promise<Row[]>;
 
 const SET_UP = [
   "PRAGMA secure_delete = ON",
-  // A library may lower this, which lets a loss of power undo the last commits.
-  "PRAGMA synchronous = FULL",
+  // Below EXTRA, a loss of power can bring back the journal whose deletion was the commit.
+  "PRAGMA synchronous = EXTRA",
+  // Otherwise Apple's systems leave a commit in the drive's cache.
+  "PRAGMA fullfsync = ON",
+  // A write-ahead log would keep the size of its largest transaction.
+  "PRAGMA journal_size_limit = 4194304",
   `CREATE TABLE IF NOT EXISTS syncline_records
    (url TEXT NOT NULL, key TEXT NOT NULL, value BLOB, PRIMARY KEY (url, key))`,
   `CREATE TRIGGER IF NOT EXISTS syncline_deletion AFTER INSERT ON syncline_records
@@ -74,6 +83,8 @@ class SqliteStorage extends QueuedStorage<Query> {
 
   protected async open(): Promise<Query> {
     for (const sql of SET_UP) await this.query(sql, []);
+    // It needs space, so it may have to wait for a later start.
+    await this.turnOnAutoVacuum().catch(() => {});
     return this.query;
   }
 
@@ -96,6 +107,13 @@ class SqliteStorage extends QueuedStorage<Query> {
   /** A write-ahead log still has the bytes of deleted records. The app may have closed the database. */
   protected release(query: Query): Promise<unknown> {
     return query("PRAGMA wal_checkpoint(TRUNCATE)", []).catch(() => {});
+  }
+
+  /** Makes each commit give back the pages that it frees. */
+  private async turnOnAutoVacuum(): Promise<void> {
+    const [setting] = await this.query("PRAGMA auto_vacuum", []);
+    if (setting?.auto_vacuum) return;
+    for (const sql of ["PRAGMA auto_vacuum = FULL", "VACUUM"]) await this.query(sql, []);
   }
 
   private select(sql: string, parameters: Parameter[]): Promise<Row[]> {

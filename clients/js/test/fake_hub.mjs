@@ -151,7 +151,8 @@ export class FakeHub {
     if (this.dropWelcomed) session.socket.close(1009);
   }
   create(session, message) {
-    const { request, url, nonce, access, state, schema } = message;
+    const { request, url, nonce, state, schema } = message;
+    const access = message.access ?? "owner";
     let room = this.rooms.get(url);
     if (room && room.nonce !== nonce) return this.refuse(session, message, 409, "exists");
     if (!room) {

@@ -8,6 +8,9 @@ import { unmarked } from "../dist/document/incarnation.js";
 import { updateOf } from "../dist/document/updates.js";
 import { ALICE, BOARD, BOB, repeat, scenario, until } from "./scenario.mjs";
 
+/** With a listener, `flush` does not fail for a rejection. */
+const listening = (syncer) => (syncer.on("rejected", () => {}), syncer);
+
 scenario("a forbidden write throws beforehand and is refused by the room when forced", async (hub, syncer) => {
   await syncer(ALICE).create(BOARD, { title: "Plan" });
   const bob = await syncer(BOB).subscribe(BOARD);
@@ -31,8 +34,8 @@ scenario("a forbidden write throws beforehand and is refused by the room when fo
 
 scenario("what a refusal undoes is told as a change, and so is what others did meanwhile", async (hub, syncer) => {
   const initial = { title: "Plan", map: { kept: 1 }, list: [1, 2, 3], text: new Y.Text("one two"), plain: 1 };
-  const alice = await syncer(ALICE).create(BOARD, initial);
-  const bob = await syncer(BOB).subscribe(BOARD);
+  const alice = await listening(syncer(ALICE)).create(BOARD, initial);
+  const bob = await listening(syncer(BOB)).subscribe(BOARD);
   // What bob heard, repeated on a copy, is what he has.
   const copy = bob.toJSON();
   const records = [];
@@ -133,7 +136,7 @@ scenario("whatever is refused of many changes, the object comes again once", asy
 });
 
 scenario("the object comes again also where the last answer is that a change was taken in part", async (hub, syncer) => {
-  const alice = await syncer(ALICE).create(BOARD, { n: 1 });
+  const alice = await listening(syncer(ALICE)).create(BOARD, { n: 1 });
   hub.whole_update = (session, { channel, sequence }) => {
     const facts = { code: 409, reason: "client_id_taken", message: "", rule: "", paths: [], deletes: new Uint8Array([0]), epoch: 1 };
     session.send({ type: "update_refused", channel, sequence, ...facts, correction: sequence === 1 ? 2 : 1 });
@@ -145,11 +148,11 @@ scenario("the object comes again also where the last answer is that a change was
 });
 
 scenario("marks that another Yjs client brought to the hub with a kept document are nobody's", async (hub, syncer) => {
-  const alices = syncer(ALICE);
+  const alices = listening(syncer(ALICE));
   const alice = await alices.create(BOARD, { title: "Plan" });
   const [doc, kept] = [new Y.Doc(), new Y.Doc()];
   doc.on("update", (update) => Y.applyUpdate(kept, update));
-  const bobs = syncer(BOB);
+  const bobs = listening(syncer(BOB));
   const bob = await bobs.subscribe(BOARD, { doc });
   bob.data.set("title", "mine");
   await bob.flush();
@@ -172,7 +175,7 @@ scenario("marks that another Yjs client brought to the hub with a kept document 
   hub.dropAll();
   await alices.once("state");
   await writes(alice, "live");
-  await writes(await syncer(BOB).subscribe(BOARD), "new");
+  await writes(await listening(syncer(BOB)).subscribe(BOARD), "new");
   assert.equal(rebuilt, 0);
   // Here the mark may be its own: what was refused is looked for once.
   kept.getMap("data").set("offline", true);
@@ -253,12 +256,12 @@ scenario("of a document that comes with changes only what breaks the schema is u
 
 scenario("also of what a storage brings late only what breaks the schema is undone", async (hub, syncer) => {
   const schema = { properties: { n: { type: "number" } } };
-  const alice = await syncer(ALICE).create(BOARD, { n: 1, list: [] }, { access: "open", schema });
+  const alice = await listening(syncer(ALICE)).create(BOARD, { n: 1, list: [] }, { access: "open", schema });
   const kept = new Y.Doc();
   Y.applyUpdate(kept, Y.encodeStateAsUpdate(alice.doc));
   kept.getMap("data").set("n", "wrong");
   kept.getMap("data").get("list").push(["offline"]);
-  const bob = await syncer(BOB).subscribe(BOARD, { doc: new Y.Doc() });
+  const bob = await listening(syncer(BOB)).subscribe(BOARD, { doc: new Y.Doc() });
   Y.applyUpdate(bob.doc, Y.encodeStateAsUpdate(kept), "storage");
   await bob.flush();
   assert.deepEqual(bob.toJSON(), { n: 1, list: ["offline"] });
@@ -442,7 +445,7 @@ scenario("what was sent between refused changes goes again where only the refusa
 });
 
 scenario("the edits after a rejected list item of a kept document stay", async (hub, syncer) => {
-  const alice = await syncer(ALICE).create(BOARD, { list: [1, 2] }, { access: "open" });
+  const alice = await listening(syncer(ALICE)).create(BOARD, { list: [1, 2] }, { access: "open" });
   const room = hub.rooms.get(BOARD);
   room.breaks = (update) => {
     const after = new Y.Doc();
@@ -455,7 +458,7 @@ scenario("the edits after a rejected list item of a kept document stay", async (
   list.push(["wrong"]);
   list.delete(1);
   list.push([3]);
-  const bob = await syncer(BOB).subscribe(BOARD, { doc });
+  const bob = await listening(syncer(BOB)).subscribe(BOARD, { doc });
   await bob.flush();
   assert.deepEqual(bob.toJSON(), { list: [1, 3] });
   assert.deepEqual(room.doc.getMap("data").toJSON(), bob.toJSON());
@@ -513,7 +516,7 @@ scenario("what only somebody else can bring back is waited for, a while", async 
 });
 
 scenario("whoever built on what nobody brings back is not kept from writing", async (hub, syncer) => {
-  const [alices, bobs] = [syncer(ALICE), syncer(BOB)];
+  const [alices, bobs] = [listening(syncer(ALICE)), listening(syncer(BOB))];
   const alice = await alices.create(BOARD, { list: [] }, { access: "open" });
   const room = hub.rooms.get(BOARD);
   const backup = Y.encodeStateAsUpdate(room.doc);
@@ -522,7 +525,7 @@ scenario("whoever built on what nobody brings back is not kept from writing", as
   await until(bob, () => bob.data.get("list").length === 1);
   bob.transact((data) => data.get("list").push(["on that"]));
   await bob.flush();
-  alices.close();
+  alices.close().catch(() => {});
   hub.dropAll();
   Object.assign(room, { doc: new Y.Doc(), seq: 0, log: [] });
   room.add(ALICE, backup);
@@ -549,7 +552,7 @@ scenario("whoever built on what nobody brings back is not kept from writing", as
 
 scenario("a page that ends before it could undo a refused change leaves it to the next one", async (hub, syncer) => {
   const schema = { properties: { n: { type: "number" }, m: { type: "number" } } };
-  const alices = syncer(ALICE);
+  const alices = listening(syncer(ALICE));
   const alice = await alices.create(BOARD, { n: 1, list: [] }, { schema });
   const { subscribe } = hub;
   const asked = new Promise((resolve) => (hub.subscribe = resolve)); // for the whole object
@@ -558,10 +561,10 @@ scenario("a page that ends before it could undo a refused change leaves it to th
   await asked;
   const doc = new Y.Doc();
   Y.applyUpdate(doc, Y.encodeStateAsUpdate(alice.doc)); // as a storage gives it back
-  alices.close();
+  alices.close().catch(() => {});
   hub.subscribe = subscribe;
 
-  const again = await syncer(ALICE).subscribe(BOARD, { doc });
+  const again = await listening(syncer(ALICE)).subscribe(BOARD, { doc });
   await again.flush();
   assert.deepEqual(again.toJSON(), { n: 1, list: ["later"] });
   for (const key of ["n", "m"]) again.transact((data) => data.set(key, 2));

@@ -28,7 +28,8 @@ export function scenario(name, body) {
       await Promise.race([body(hub, syncer), late]);
     } finally {
       clearTimeout(timer);
-      for (const each of syncers) each.close();
+      // A test may leave unsent or rejected edits behind.
+      for (const each of syncers) each.close().catch(() => {});
       await hub.stop();
     }
   });

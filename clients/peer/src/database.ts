@@ -101,7 +101,7 @@ export class Database {
     this.isSoleWriter = true;
   }
 
-  /** Commits without waiting for a result, so that a tab that freezes now does not block the database. */
+  /** It does not call `transaction.commit()`, after which Firefox may complete a transaction without a request that has failed. */
   private commit(change: (ended: IDBObjectStore, rows: IDBObjectStore) => void): Promise<unknown> {
     this.reading = null;
     const transaction = this.connection.transaction([ENDED, ROWS], "readwrite", {
@@ -113,11 +113,13 @@ export class Database {
       transaction.abort();
       throw error;
     }
-    transaction.commit();
     return new Promise((resolve, reject) => {
       transaction.oncomplete = resolve;
+      // Firefox and WebKit may give the cause only to the request. WebKit names none if the commit finds the disk full.
+      let cause: DOMException | null = null;
+      transaction.onerror = ({ target }) => (cause ??= (target as IDBRequest).error);
       transaction.onabort = () =>
-        reject(transaction.error ?? new Error("the transaction was aborted"));
+        reject(transaction.error ?? cause ?? new DOMException("", "QuotaExceededError"));
     });
   }
 
@@ -138,7 +140,8 @@ function hasName(error: unknown, name: string): boolean {
 }
 
 function isFull(error: unknown): boolean {
-  return hasName(error, "QuotaExceededError");
+  // The second is WebKit's error for a full disk.
+  return hasName(error, "QuotaExceededError") || /Unable to store record/.test(String(error));
 }
 
 async function connect(name: string, mayCreate: boolean): Promise<IDBDatabase | null> {

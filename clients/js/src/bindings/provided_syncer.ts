@@ -1,5 +1,5 @@
 // The syncer of a SyncerProvider. It begins with the first subscription, which a server never makes.
-import { logError, SynclineError } from "../base/error.js";
+import { logError } from "../base/error.js";
 import type { DataObject } from "../client/data_object.js";
 import { Syncer } from "../client/syncer.js";
 import type { SyncerOptions } from "../client/syncer.js";
@@ -72,17 +72,6 @@ export class ProvidedSyncer implements Source<Syncer | null> {
   }
 
   private close(syncer: Syncer): void {
-    const unsent = this.options.storage
-      ? []
-      : syncer.subscriptions.objects.filter(({ pending }) => pending > 0);
-    for (const { url } of unsent)
-      logError(
-        new SynclineError(
-          503,
-          "unsubscribed",
-          `${url} was closed with unsent edits, because the hub rejects its user: a storage would keep them`,
-        ),
-      );
     this.syncer = null;
     syncer.close().catch(logError);
   }

@@ -297,11 +297,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files.list(this);
   }
 
-  /** Resolves when the hub has acknowledged or rejected every local change and attached file so far. Rejects if the copy ends, waits for its owner, or has edits and no grant. */
+  /** Resolves when the hub has acknowledged or rejected every local change and attached file so far. Rejects if the copy ends, waits for its owner, or has edits and no grant; also once for a rejection that neither a listener nor a storage has. */
   flush(): Promise<void> {
     const { requests } = this.work;
-    if (!requests.has(this.url)) return this.flushEdits();
-    return Promise.all([this.flushEdits(), requests.flush(this.url)]).then(() => {});
+    return this.wire.unheard.after(Promise.all([this.flushEdits(), requests.has(this.url) && requests.flush(this.url)]), this.url);
   }
 
   /** @internal The same without the files. */

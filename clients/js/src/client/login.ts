@@ -35,6 +35,7 @@ export function loginOf(
       : token || (new URL(user.hub).searchParams.get("token") ?? "");
   return {
     ...user,
+    usesTokens: token !== "",
     token: async () => {
       let fetched: string | null = null;
       const fetching = fetchToken().then((given) => (fetched = given));

@@ -1,7 +1,8 @@
 // Syncer.setSchema: changes an object's schema, content and minimum version in one step.
 import { checkInteger, invalidOption, refuseUnknown } from "../base/error.js";
-import type { EditOp, Json, JsonInput, MessageOf } from "../protocol/codec.js";
+import type { EditOp, JsonInput, MessageOf } from "../protocol/codec.js";
 import type { Requests } from "../protocol/requests.js";
+import { sendable } from "../protocol/sendable.js";
 import { checked, complete, withoutTypedForms } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
 import type { DataObject } from "./data_object.js";
@@ -48,7 +49,7 @@ export async function changeSchema(
     {
       type: "set_schema",
       url,
-      schema: schema as Json,
+      schema: sendable(schema, "the schema"),
       ops: (wire.typedForms ? ops : ops.map(withoutTypedForms)) as Required<EditOp>[],
       min_app_version: minAppVersion ?? null,
       if_epoch: ifEpoch,

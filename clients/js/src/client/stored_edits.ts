@@ -1,6 +1,6 @@
 // Sends the stored edits that no open copy has queued: those of closed objects, and those of other tabs.
 import { closedError, SynclineError } from "../base/error.js";
-import { StorageFailure } from "../storage/store.js";
+import { StorageBlocked } from "../storage/store.js";
 import type { UnsentIndex } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
 import type { Wire } from "../replica/wire.js";
@@ -148,8 +148,8 @@ export class StoredEdits {
   }
 }
 
-/** Objects work on without a storage that fails. */
+/** Objects work on without a storage that another tab blocks. */
 function asEmpty(error: unknown): string[] {
-  if (!(error instanceof StorageFailure)) throw error;
+  if (!(error instanceof StorageBlocked)) throw error;
   return [];
 }

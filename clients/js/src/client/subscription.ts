@@ -5,6 +5,7 @@ import type { ConnectionState } from "../protocol/connection.js";
 import { atMost } from "../protocol/requests.js";
 import type { Requests } from "../protocol/requests.js";
 import type { Only } from "../protocol/selection.js";
+import { openRoomError } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
 import { StorageFailure } from "../storage/store.js";
 import type { AttachmentOwner } from "../replica/attachment.js";
@@ -54,6 +55,7 @@ export class Subscription implements AttachmentOwner {
 
   /** Whether `create` has opened it. */
   readonly mustCreate: boolean;
+  readonly isPersistedByProgram: boolean;
 
   /** Whether the program has not opened the copy. It then ends with its last borrower. */
   isBorrowed = false;
@@ -69,6 +71,7 @@ export class Subscription implements AttachmentOwner {
     const object = (this.object = makeObject(this));
     this.fallback = intent.creation?.orOpen ? intent.creation : null;
     this.mustCreate = intent.creation?.orOpen === false;
+    this.isPersistedByProgram = intent.patient;
     this.tabs =
       object.replica.journal &&
       new Tabs(object, () => this.handedOut && session.state() !== "connected");
@@ -87,12 +90,14 @@ export class Subscription implements AttachmentOwner {
     return (intends && !this.handedOut) || this.object.replica.lineage.creation !== null;
   }
 
-  /** Changes the copy to these paths, and waits for their content while the hub can be reached. */
+  /** Changes the copy to these paths, and waits for their content while the hub can be reached. A whole stored copy stays whole. */
   async select(only: Only): Promise<DataObject> {
     const { object, session } = this;
     const { replica } = await this.opened;
     replica.journal?.claim();
-    if (JSON.stringify(only) === JSON.stringify(replica.selection.wanted)) return object;
+    const { wanted, held } = replica.selection;
+    if (replica.journal && !wanted && !held) return object;
+    if (JSON.stringify(only) === JSON.stringify(wanted)) return object;
     replica.selection.wanted = only;
     if (!replica.lineage.creation) replica.reopen();
     let off: (() => void)[] = [];
@@ -109,6 +114,13 @@ export class Subscription implements AttachmentOwner {
     off.forEach((end) => end());
     if (object.ended) throw object.ended;
     return object;
+  }
+
+  /** Selects all paths if another tab has stored the whole object. This copy would otherwise replace that one. */
+  async followWholeCopy(): Promise<void> {
+    const { journal, selection } = this.object.replica;
+    if (!selection.wanted || !selection.held) return;
+    if (await journal?.isStoredWhole()) await this.select(null);
   }
 
   /** Ends the copy once the hub has its edits, unless `keepOpen` is called first. */
@@ -133,6 +145,7 @@ export class Subscription implements AttachmentOwner {
     if ((replica.journal && storedRequests.loading) || storedRequests.isDeleting(this.object.url))
       await this.awaitDeletion(creation !== null);
     const stored = replica.journal && (await replica.journal.load());
+    if (stored || replica.journal?.isUnread) replica.selection.wanted = stored?.only ?? null;
     // A `delete` that waits for the storage's index is meant for the object before this one.
     if (earlier && replica.journal && !stored) await atMost(requests.timeout, earlier);
     if (this.object.ended) return;
@@ -186,8 +199,12 @@ export class Subscription implements AttachmentOwner {
       object.once("ended"),
     ]);
     object.replica.attachment.openInBackground(stored);
-    if (stored) return;
+    const { metadata } = object.replica.rights;
+    // The room may have got rules since the copy was stored.
+    if (stored && !openRoomError(object.url, this.fallback, metadata)) return;
     await session.offline(answered);
+    const error = openRoomError(object.url, this.fallback, metadata);
+    if (error) throw error;
     if (!object.ended && !object.replica.lineage.confirmed && !object.replica.lineage.creation)
       object.replica.lineage.propose(this.fallback!);
   }

@@ -4,6 +4,7 @@ import { Emitter } from "../base/emitter.js";
 import { closedError, SynclineError } from "../base/error.js";
 import { CACHED, CREATION, EDIT, OBJECT, REQUESTS } from "../base/records.js";
 import { isTransient } from "../protocol/requests.js";
+import { openRoomError } from "../document/creation.js";
 import { editorDocuments } from "../document/duplicates.js";
 import { firstDocument } from "../document/updates.js";
 import { REJECTED } from "../rejected/rejected.js";
@@ -87,6 +88,9 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     if (!known) return this.add(url, intent, doc).select(intent.only);
     const creates = intent.creation?.orOpen === false;
     const isReused = !creates && (!doc || doc === known.object.doc);
+    const error =
+      isReused && openRoomError(url, intent.creation, known.object.replica.rights.metadata);
+    if (error) throw error;
     known.onOpen?.(isReused);
     if (isReused) {
       known.keepOpen();
@@ -197,6 +201,19 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       .concat(this.requests.urls);
   }
 
+  /** The same without those whose document the program persists itself. */
+  get unsentInMemory(): string[] {
+    return this.unsent.filter((url) => !this.all.get(url)?.isPersistedByProgram);
+  }
+
+  /** Resolves when the hub has answered all that is open here, or will not. */
+  drained(): Promise<unknown> {
+    return Promise.allSettled([
+      this.requests.flush(),
+      ...this.objects.map((object) => object.flushEdits()),
+    ]);
+  }
+
   /** The sorted URLs of the open and the stored objects. */
   async urls(withCaches = true): Promise<string[]> {
     await this.store?.save().catch(() => {}); // the store reports that itself
@@ -256,6 +273,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       if (url === REQUESTS) continue;
       const copy = this.all.get(url);
       copy?.tabs?.changed(key);
+      if (key === OBJECT && value !== null) copy?.followWholeCopy().catch(() => {});
       if (value !== null && isUnsent(key) && copy?.object.replica.journal?.lacks(key) !== false)
         this.stored!.suspect(url);
     }

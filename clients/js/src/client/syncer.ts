@@ -31,12 +31,14 @@ import { firstDocument } from "../document/updates.js";
 import type { SyncerRejection } from "../rejected/events.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
+import { UnheardRejections } from "../rejected/unheard.js";
 import { deleteParts } from "../storage/file_bytes.js";
-import { requireNoLoss } from "../storage/losses.js";
+import { requireNoLoss, requireNoneDropped } from "../storage/losses.js";
 import type { Losses } from "../storage/losses.js";
-import type { Storage } from "../storage/storage.js";
+import type { RecordChange, Storage } from "../storage/storage.js";
 import { StorageFailure, Store } from "../storage/store.js";
 import { StoredLists } from "../storage/stored_lists.js";
+import { holdsUnsent } from "../storage/unsent_index.js";
 import { UserStorage } from "../storage/users.js";
 import type { Login } from "../storage/users.js";
 import { Watchdog } from "../storage/watchdog.js";
@@ -60,6 +62,7 @@ import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
 import type { Session, Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
+import { StoredWork } from "./stored_work.js";
 import type { SyncStatus } from "./sync_status.js";
 
 export interface SyncerOptions extends FixedOptions {
@@ -98,7 +101,7 @@ export interface OpenOptions<T extends object = Content> extends CreateOptions {
 export interface SubscribeOptions {
   /** A document that the program persists itself. */
   doc?: Y.Doc;
-  /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. */
+  /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. A whole copy in the storage stays whole until `forget`. */
   only?: readonly string[] | null;
 }
 
@@ -145,6 +148,8 @@ const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describ
 const LIST_PAGE = 1000;
 /** Milliseconds: a little longer than a hub caches a denial of its authorization backend. */
 const CACHED_DENIAL = 3500;
+/** Milliseconds for which `close` waits for the hub. */
+const CLOSE_WAIT = 2000;
 
 /**
  * Opens shared objects through a hub and keeps them in sync. It connects at once and reconnects by
@@ -166,8 +171,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private readonly lists: LiveLists;
   private readonly localCopies: LocalCopies;
   private readonly work: OfflineWork;
-  /** Resolves when the storage has been searched for unsent and rejected edits. */
-  private resumed: Promise<void> = Promise.resolve();
+  private readonly storedWork: StoredWork;
   /** Whether `close` has ended an object whose edits the hub lacked. */
   private hasLeftEdits = false;
   private identityNow: string;
@@ -207,8 +211,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout, { kicked: (url) => this.subscriptions.kicked(url), ahead: (url, deletes) => creations.ahead(url, deletes) });
-    const unblocked = (): unknown => this.state === "closed" || this.storageUnblocked();
-    this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked });
+    this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked: () => this.storedWork.unblocked() });
     const session: Session = {
       requests: this.requests,
       shown: this.shown,
@@ -229,7 +232,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.lists = new LiveLists(session, (message) => this.link.send(message), { localCopies, storedLists, cachedCopies });
     const creations: Creations = new Creations(this.subscriptions, store?.unsent);
     store?.watch((records) => [this.subscriptions, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)));
-    this.resumeStored();
+    this.storedWork = new StoredWork(store, this.subscriptions, localCopies.notes);
+    this.storedWork.search();
     void localCopies.start();
     this.link.open();
   }
@@ -317,7 +321,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Ends the local copy at once and deletes it from the storage, with its unsent and rejected edits and files. */
   async forget(url: string): Promise<void> {
-    await this.resumed;
+    await this.storedWork.searchedAgain();
     this.localCopies.forget(objectUrl(url));
     await this.subscriptions.forget(objectUrl(url));
   }
@@ -330,7 +334,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** The edits that were undone, of one object or of all, oldest first. This includes objects that are not open. */
   async rejected(url?: string): Promise<RejectedEdit[]> {
-    await this.resumed;
+    await this.storedWork.searchedAgain();
     return this.wire.rejected.list(url === undefined ? url : objectUrl(url));
   }
 
@@ -404,7 +408,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
     refuseUnknown(rest);
-    await this.changeRights({ type: "set_access", url, access: access as Json, if_epoch: ifEpoch });
+    await this.changeRights({ type: "set_access", url, access: sendable(access, "the access rules"), if_epoch: ifEpoch });
   }
 
   /**
@@ -601,13 +605,14 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Resolves when the hub has acknowledged or rejected every edit of this user so far, including the stored ones of
-   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent. A
-   * denial or deletion that turns an object's edits into rejected ones is no failure.
+   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be read or sent.
+   * It also rejects, once, with the hub's error for a rejected edit that neither a listener nor a storage has.
    */
   async flush(): Promise<void> {
-    if (this.store) await this.resumed;
-    if (this.state !== "closed") return this.subscriptions.flush();
-    if (this.hasLeftEdits) throw closedError();
+    const failure = this.store && (await this.storedWork.searchedAgain());
+    if (this.state !== "closed") await this.wire.unheard.after(this.subscriptions.flush());
+    else if (this.hasLeftEdits) throw closedError();
+    if (failure) throw failure;
   }
 
   /** Resolves when a reload would find the open objects with every local change so far. Errors: 500, 400 without a storage. */
@@ -617,13 +622,30 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.store.verify();
   }
 
-  /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
-  close(): Promise<void> {
+  /**
+   * Waits up to 2 s for the hub, while connected, and then ends every object and the connection. The objects stay readable.
+   * Resolves when the storage is closed. Errors, after it has closed: 409 "unsent_edits" if it has dropped edits that no
+   * storage has; as `flush` for a rejected edit.
+   */
+  async close(): Promise<void> {
+    const { store, subscriptions } = this;
+    if (this.state === "connected" && subscriptions.unsent.length > 0) await this.offline(atMost(CLOSE_WAIT, subscriptions.drained()));
+    if (this.state === "closed") return void (await this.end());
+    const unsent = subscriptions.unsentInMemory;
+    const unwritten = await this.end();
+    requireNoneDropped(store ? unwritten.filter(holdsUnsent).map(({ url }) => url) : unsent);
+    const rejection = this.wire.unheard.take();
+    if (rejection && (!store || unwritten.length > 0)) throw rejection;
+  }
+
+  /** Resolves to the changes that the storage has failed to make. */
+  private end(): Promise<RecordChange[]> {
     const error = closedError();
     const { objects, unsent } = this.subscriptions;
     this.subscriptions.status.close();
     this.hasLeftEdits ||= unsent.length > 0;
     for (const object of objects) object.end(error);
+    this.storedWork.close();
     this.lists.close();
     this.localCopies.close();
     this.work.requests.close();
@@ -631,7 +653,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.wire.files.disconnected(error);
     this.requests.failAll(error);
     this.link.close();
-    return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
+    return Promise.allSettled([this.storedWork.searched, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close() ?? []);
   }
 
   /**
@@ -642,7 +664,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     refuseUnknown(rest);
     if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
     await this.watchdog.awaitOtherTabs(timeout);
-    await this.resumed;
+    await this.storedWork.searchedAgain();
     const uploads = this.state === "closed" ? new Map() : await this.subscriptions.uploads();
     if (uploads.size > 0) this.link.open();
     const { unanswered, cause } = await uploadAll(uploads, (until) => this.offline(until), timeout);
@@ -668,12 +690,17 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** `check` may throw to keep the storage as it is. */
   private async closeAndWipe(check?: (losses: Losses) => void): Promise<void> {
-    await this.close();
-    let hasFailed = false;
-    await this.watchdog.required(async () => this.userStorage?.wipe(() => hasFailed, check)).catch((error: unknown) => {
-      hasFailed = true;
-      throwStorageError(error);
-    });
+    await this.end();
+    let [isCancelled, isDeleting] = [false, false];
+    const wiping = Promise.resolve(this.userStorage?.wipe(() => (isDeleting = !isCancelled), check));
+    await this.watchdog
+      .required(() => wiping)
+      .catch((error: unknown) => {
+        isCancelled = true;
+        // A deletion that has begun cannot be taken back, so only its own result counts.
+        return isDeleting ? wiping : Promise.reject(error);
+      })
+      .catch(throwStorageError);
     this.dropContent();
   }
 
@@ -692,18 +719,6 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.watchdog.required(() => this.userStorage!.losses()).catch(throwStorageError);
   }
 
-  private storageUnblocked(): void {
-    this.resumeStored();
-    this.subscriptions.flush().catch(() => {});
-  }
-
-  /** Sends the stored edits, and reads the rejected ones. */
-  private resumeStored(): void {
-    const failed = (error: SynclineError): void => this.store?.failed(error);
-    this.resumed = this.subscriptions.resume().catch((error: unknown) => (error instanceof StorageFailure ? void failed(error) : Promise.reject(error)));
-    this.resumed.catch(failed);
-  }
-
   /** Tries again what the hub has turned away, for one object or for all. */
   private retry(url?: string): void {
     if (this.state !== "connected") return;
@@ -712,7 +727,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private sendStored(url?: string): void {
-    if (this.store) this.resumed.then(() => this.subscriptions.sendStored(url)).catch(() => {});
+    if (this.store) this.storedWork.searched.then(() => this.subscriptions.sendStored(url)).catch(() => {});
   }
 
   /** The part of `storage` that belongs to this syncer's identity and hub. */
@@ -725,16 +740,22 @@ export class Syncer extends Emitter<SyncerEvents> {
       wiped: () => {
         const { unsent } = this.subscriptions;
         if (unsent.length > 0) this.store?.failed(new SynclineError(503, "unavailable", `another tab has wiped the user's data, with this tab's unsent edits of ${unsent.join(", ")}`));
-        this.close().catch(logError);
+        this.end().catch(logError);
         this.dropContent();
       },
-      signedIn: () => this.resumeStored(),
+      signedIn: () => this.storedWork.search(),
     });
   }
 
   private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
+    const rejected = new RejectedEdits(this.store, () => this.subscriptions.status.touch(), {
+      // A file goes to the object that has the URL now.
+      resumed: (request) => this.work.requests.repeat(request.file ? { ...request, target: null } : request),
+      discarded: ({ url, file }) => file && deleteParts(this.work.requests.parts, url, file),
+    });
+    const unheard = new UnheardRejections(rejected, () => this.store?.trySave());
     return {
       get identity() {
         return identity();
@@ -743,11 +764,8 @@ export class Syncer extends Emitter<SyncerEvents> {
       ...writes,
       hub: this,
       channels: new Map(),
-      rejected: new RejectedEdits(this.store, () => this.subscriptions.status.touch(), {
-        // A file goes to the object that has the URL now.
-        resumed: (request) => this.work.requests.repeat(request.file ? { ...request, target: null } : request),
-        discarded: ({ url, file }) => file && deleteParts(this.work.requests.parts, url, file),
-      }),
+      rejected,
+      unheard,
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
@@ -755,7 +773,11 @@ export class Syncer extends Emitter<SyncerEvents> {
         if (!change) this.subscriptions.status.touch(url);
         this.localCopies.touch(url, change);
       },
-      reportRejection: (event) => this.emit("rejected", event),
+      reportRejection: (event, isHeard) => {
+        if (this.emit("rejected", event) || isHeard) return true;
+        unheard.add(event);
+        return false;
+      },
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
     };

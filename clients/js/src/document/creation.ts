@@ -1,8 +1,9 @@
 // An object that this client is creating, or will create when it reaches the hub.
 import * as Y from "yjs";
-import { checkInteger, invalidOption, refuseUnknown } from "../base/error.js";
+import { checkInteger, invalidOption, refuseUnknown, SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import type { Json, JsonInput, MessageOf } from "../protocol/codec.js";
+import { sendable } from "../protocol/sendable.js";
 import { baseOf, hash } from "./incarnation.js";
 import { fill } from "./json.js";
 
@@ -21,7 +22,7 @@ export type Initial<T> = [T] extends [infer Given]
 
 /** The settings of a new object. */
 export interface CreateOptions {
-  /** "owner" (the default), "open", "private", "members", or a rule set. */
+  /** "owner", "open", "private", "members", or a rule set. The default is "members" on a hub with tokens, and otherwise "owner". */
   access?: JsonInput;
   /** A JSON Schema that the object must always satisfy. The hub rejects other writes with 422. */
   schema?: JsonInput;
@@ -36,7 +37,7 @@ export interface CreateOptions {
 }
 
 export interface Creation extends Omit<CreateOptions, "members"> {
-  /** The rules, or `{ members, access }`. A tab of version 0.6 sends that on, and would drop another field. */
+  /** The rules, or `{ members, access }`; null for the hub's default. A tab of version 0.6 sends that on, and would drop another field. */
   access: Json;
   schema: Json;
   invite: string[];
@@ -52,7 +53,7 @@ export interface Creation extends Omit<CreateOptions, "members"> {
 /** Throws 400 for an invalid option. */
 export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: boolean): Creation {
   const {
-    access = "owner",
+    access = null,
     schema = null,
     invite = [],
     durable = true,
@@ -72,10 +73,11 @@ export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: bo
   )
     throw invalidOption("members", 'an object with roles, such as { "group:eng": "editor" }');
   return {
-    access: (Object.keys(members).length > 0
-      ? { members: { ...members }, access }
-      : access) as Json,
-    schema: schema as Json,
+    access: sendable(
+      Object.keys(members).length > 0 ? { members, access } : access,
+      "the access rules",
+    ),
+    schema: sendable(schema, "the schema"),
     invite,
     durable,
     minAppVersion,
@@ -109,6 +111,24 @@ export function initialState(url: string, initial: object): Uint8Array {
       ),
   );
   return Y.encodeStateAsUpdate(doc);
+}
+
+/** Whether the object still has the rights of a room that a Yjs client has created. */
+export function isOpenRoom({ owner, access }: { owner: string; access: Json }): boolean {
+  return owner === "" && access === "open";
+}
+
+/** Returns the error for `open` if it restricts access, and `object` is such a room. */
+export function openRoomError(
+  url: string,
+  wanted: Creation | null,
+  object: { owner: string; access: Json },
+): SynclineError | null {
+  if (!wanted || wanted.access === null || rulesOf(wanted) === "open" || !isOpenRoom(object))
+    return null;
+  const advice =
+    "give it an owner with transfer, which with tokens needs an admin, and then restrict it with setAccess";
+  return new SynclineError(409, "open_room", `${url} is a Yjs room that is open to all: ${advice}`);
 }
 
 /** Whether the hub made the object for a Yjs client, no client has written to it, and this one may. */

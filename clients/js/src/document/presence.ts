@@ -4,7 +4,7 @@ import * as decoding from "lib0/decoding";
 import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessStates } from "y-protocols/awareness";
 import type * as Y from "yjs";
 import { monotonicNow } from "../base/clock.js";
-import { SynclineError, undisturbed } from "../base/error.js";
+import { SynclineError, undisturbed, unshareable } from "../base/error.js";
 import { steadyInterval } from "../base/interval.js";
 
 /** Bytes that a room passes on of somebody's presence, with its few beside the JSON. */
@@ -133,12 +133,22 @@ export class Presence extends Awareness {
   }
 
   private show(): void {
-    const awareness = encodeAwarenessUpdate(this, [this.clientID]);
-    if (awareness.length > PRESENCE_BYTES) {
+    let awareness: Uint8Array;
+    try {
+      JSON.stringify(this.getLocalState(), refuseCollections);
+      awareness = encodeAwarenessUpdate(this, [this.clientID]);
+      if (awareness.length > PRESENCE_BYTES) throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
+    } catch (error) {
       this.setLocalState(this.shown);
-      throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
+      throw error;
     }
     this.shown = this.getLocalState();
     this.send(Presence.isAway ? this.encodeAbsence() : awareness);
   }
+}
+
+/** A replacer for JSON.stringify, which would send these as `{}`. */
+function refuseCollections(key: string, value: unknown): unknown {
+  if (value instanceof Map || value instanceof Set) throw unshareable("the Map or Set", `"${key}" of the presence state`, "use JSON");
+  return value;
 }

@@ -167,6 +167,9 @@ export class Connection {
   get token(): string {
     return this.shown || (new URL(this.options.url).searchParams.get("token") ?? "");
   }
+  get hasToken(): boolean {
+    return !!this.token;
+  }
   /** Whether the session's token may grant more than `writer` on something. */
   get privileged(): boolean {
     return this.mayOwn;

@@ -1,9 +1,9 @@
-// Checks the values of events and methods, which travel outside the document.
+// Checks the values of events, methods and settings, which travel outside the document.
 import { unshareable } from "../base/error.js";
 import type { Json } from "./codec.js";
 
 /**
- * Returns `value` with each Date as its ISO text. Throws 400 for a cycle, a bigint beyond 64 bits, and any other
+ * Returns `value` with each Date as its ISO text. Throws 400 for a cycle, a bigint beyond 64 bits, a function, a symbol, and any other
  * built-in object, such as a Map, which would arrive as `{}`. `name` says in messages what the value is.
  */
 export function sendable(value: unknown, name: string): Json {
@@ -12,11 +12,16 @@ export function sendable(value: unknown, name: string): Json {
     const error = (what: string): Error =>
       unshareable(`the ${what}`, at ? `${at} of ${name}` : name, "use JSON");
     if (typeof part === "bigint" && BigInt.asIntN(64, part) !== part) throw error("bigint");
+    if (typeof part === "function" || typeof part === "symbol") throw error(typeof part);
     if (typeof part !== "object" || part === null) return part;
     if (part instanceof Date) return part.toJSON();
     if (ArrayBuffer.isView(part) && "length" in part) return part;
     if (ancestors.includes(part)) throw error("cycle");
-    const members = Object.entries(part);
+    const isInstance = ![Object.prototype, null].includes(Object.getPrototypeOf(part));
+    // An instance may have its methods as members.
+    const members = Object.entries(part).filter(
+      ([, its]) => !isInstance || typeof its !== "function",
+    );
     const kind = Object.prototype.toString.call(part).slice(8, -1);
     if (members.length === 0 && kind !== "Object" && kind !== "Array")
       throw error(kind === "Map" || kind === "Set" ? "Map or Set" : kind);

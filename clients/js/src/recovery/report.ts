@@ -31,7 +31,7 @@ export interface Contested {
 
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
-/** `joinsBatches`: the edits that one rule denies are one report with those that depend on them, however they were sent. */
+/** The edits that one rule denies are one report with those that depend on them, however they were sent. */
 export function reportsOf(rebase: Finished): Report[] {
   const lost = lostPlaces(rebase);
   // Keys that were typed into a rejected paragraph have lost their place, and belong to its run.

@@ -121,6 +121,10 @@ export class RejectedEdits {
     return this.put(this.withParts({ id, url, error, time: Date.now(), writes: [] }, [], request));
   }
 
+  has({ id }: RejectedEdit): boolean {
+    return this.edits.has(id);
+  }
+
   isRequest({ id }: RejectedEdit): boolean {
     return this.requests.has(this.edits.get(id)!);
   }
@@ -142,7 +146,7 @@ export class RejectedEdits {
     return edit;
   }
 
-  /** Has `repeat` make an edit's patches as one transaction, and drops those unless it throws. Only one tab does so. */
+  /** Has `repeat` make each patch of an edit, and keeps those for which it throws. Only one tab does so. */
   async resume({ id, url }: RejectedEdit, repeat: (patch: Patch) => void): Promise<void> {
     const round = this.rounds.get(url) ?? this.openRound(url);
     const attempt = round.ready.then(() => {

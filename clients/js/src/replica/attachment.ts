@@ -1,11 +1,12 @@
 // Gets a channel for a replica: subscribes to its object or creates it, on each connection and for each rebuild.
 import * as Y from "yjs";
 import { Emitter } from "../base/emitter.js";
-import type { SynclineError } from "../base/error.js";
+import { SynclineError } from "../base/error.js";
 import type { Message, MessageOf } from "../protocol/codec.js";
 import type { ConnectionState } from "../protocol/connection.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import type { Request, RequestOptions, Requests } from "../protocol/requests.js";
+import { openRoomError } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
 import { clocksOf } from "../document/incarnation.js";
 import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
@@ -138,22 +139,33 @@ export class Attachment extends Emitter<AttachmentEvents> {
         this.conflict = error;
         this.emit("answered", null);
       }
-      return this.subscribe(options);
+      return this.subscribe(options, false);
     });
   }
 
-  private async subscribe(options: RequestOptions): Promise<void> {
+  /** `mayCreate`: the hub has not just refused a creation. */
+  private async subscribe(options: RequestOptions, mayCreate = true): Promise<void> {
     const { replica } = this;
     if (replica.compacted)
       await Promise.all(replica.compactions.wanted.map((from) => this.askIdMap(from)));
     const request = this.request();
     try {
-      await this.ask(request, options);
+      await this.ask(request, options, (answer) => this.objectionTo(answer, mayCreate));
     } catch (error) {
       if ((error as SynclineError).reason !== "view_changed") throw error;
       replica.viewChanged();
-      await this.subscribe(options);
+      await this.subscribe(options, mayCreate);
     }
+  }
+
+  /** Returns the error that takes the place of `answer`, if the copy must not join that room. */
+  private objectionTo(answer: MessageOf<"subscribed">, mayCreate: boolean): SynclineError | null {
+    const { lineage } = this.replica;
+    const { object, fallback } = this.owner;
+    const wanted = lineage.creation?.orOpen ? lineage.creation : fallback;
+    return mayCreate && lineage.mustReplace(answer, wanted)
+      ? new SynclineError(404, "not_found", `there is no object at ${object.url}`)
+      : openRoomError(object.url, wanted, answer);
   }
 
   private request(): Request {
@@ -235,14 +247,21 @@ export class Attachment extends Emitter<AttachmentEvents> {
     this.replica.compactions.answered(incarnation, value as unknown as MapAnswer);
   }
 
-  private async ask(request: Request, options: RequestOptions): Promise<void> {
+  private async ask(
+    request: Request,
+    options: RequestOptions,
+    objectionTo?: (answer: MessageOf<"subscribed">) => SynclineError | null,
+  ): Promise<void> {
     const { owner, replica } = this;
     const { object, session } = owner;
     const createSent = this.createSent || replica.journal?.isSentElsewhere === true;
     if (object.ended) return;
     this.createSent ||= request.type === "create";
+    let objection = null as SynclineError | null;
     // A callback, because the channel's first messages may arrive before a promise would settle.
     const answered = (answer: Message, repeated: boolean): void => {
+      if (answer.type === "subscribed" && (objection = objectionTo!(answer)))
+        return session.requests.closeChannelOf(answer);
       this.phase = "idle";
       if (object.ended || (answer.type === "subscribed" && owner.tabs?.isOvertaken)) {
         session.requests.closeChannelOf(answer);
@@ -254,5 +273,6 @@ export class Attachment extends Emitter<AttachmentEvents> {
       replica.grant.regain();
     };
     await session.requests.send(request, { ...options, answered });
+    if (objection) throw objection;
   }
 }

@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
 import type { Metadata, Subscribed } from "../protocol/metadata.js";
 import { ANONYMOUS, letsAnyoneAdminister } from "../protocol/rules.js";
-import { rulesOf } from "../document/creation.js";
+import { isOpenRoom, isUnusedRoom, rulesOf } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
 import {
   baseOf,
@@ -67,15 +67,26 @@ export class Lineage {
     const { doc, rights, selection } = this.copy;
     const { identity } = this.wire;
     const { owner, access, schema, durable } = rights.metadata;
-    if (hasNoRightsToKeep(rights.metadata)) return { ...wanted, state: stateOf(doc) };
+    // A hub of 0.7 has left out the version 1, and a new set without one has version 2.
+    const rules = (typeof access === "object" ? { version: 1, ...access } : access) as Json;
+    if (hasNoRightsToKeep(rights.metadata))
+      return { ...wanted, access: wanted.access ?? rules, state: stateOf(doc) };
     if ((owner || ANONYMOUS) !== (identity || ANONYMOUS) || selection.view !== "") return null;
     const mark = emptied([{ client: successorMark(this.url, this.incarnation), from: 0, to: 1 }]);
     // The queued edits follow one by one, so that an invalid one does not fail the creation.
     const state = Y.mergeUpdates([stateOf(this.copy.confirmedDoc), mark]);
-    // A hub of 0.7 has left out the version 1, and a new set without one has version 2.
-    const rules = typeof access === "object" ? { version: 1, ...access } : access;
     // The owner may have removed the invited and the members that `open` names.
-    return { ...wanted, access: rules as Json, schema, durable, invite: [], state };
+    return { ...wanted, access: rules, schema, durable, invite: [], state };
+  }
+
+  /** Whether `answer` is about an unwritten Yjs room that a creation has to replace: with the rules of `open`, or of a lost object. */
+  mustReplace(answer: Subscribed, wanted: Creation | null): boolean {
+    if (!isOpenRoom(answer) || !isUnusedRoom(answer)) return false;
+    const isLost =
+      this.isReplacedBy(answer.position.incarnation) &&
+      !hasNoRightsToKeep(this.copy.rights.metadata);
+    // With a token, the hub's default is private.
+    return isLost || (wanted !== null && (wanted.access !== null || this.wire.link.hasToken));
   }
 
   /** Whether the owner has created the hub's object from another copy of this incarnation, so that both have the same IDs. */

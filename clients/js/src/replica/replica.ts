@@ -753,11 +753,9 @@ export class Replica {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
       const event = { ...notice, doc: this.doc };
-      const heard = [
-        this.host.emit("rejected", event),
-        this.wire.reportRejection({ url: this.url, error: notice.error, edit: notice.edit }),
-      ];
-      if (!heard.includes(true)) this.notices.warn(notice);
+      const isHeard = this.host.emit("rejected", event);
+      const rejection = { url: this.url, error: notice.error, edit: notice.edit };
+      if (!this.wire.reportRejection(rejection, isHeard)) this.notices.warn(notice);
     }
   }
 

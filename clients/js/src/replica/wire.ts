@@ -6,6 +6,7 @@ import type { Files } from "../protocol/files.js";
 import type { RightsQueries } from "../protocol/members.js";
 import type { SyncerRejection } from "../rejected/events.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
+import type { UnheardRejections } from "../rejected/unheard.js";
 import type { ConditionalEditResult } from "./edit.js";
 
 /** What has happened to a copy: an edit here, one of another client, or its object's end. */
@@ -18,10 +19,11 @@ export interface Wire {
   /** Whether reordering a plain list throws. */
   readonly strictLists: boolean;
   readonly identity: string;
-  readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged">;
+  readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged" | "hasToken">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;
+  readonly unheard: UnheardRejections;
   readonly files: Files;
   readonly hub: RightsQueries;
   /** Null unless the program passed the `trace` option. */
@@ -30,8 +32,8 @@ export interface Wire {
   changesRights(url: string): boolean;
   /** Notes that the object's unsent work may have changed, and perhaps its content. */
   touch(url: string, change?: CopyChange): void;
-  /** Emits the syncer's events for a rejection. Returns whether they have a listener. */
-  reportRejection(event: SyncerRejection): boolean;
+  /** Emits the syncer's event for a rejection. Returns whether that has a listener, or the object's own (`isHeard`). */
+  reportRejection(event: SyncerRejection, isHeard: boolean): boolean;
   send(message: Message): boolean;
   edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
 }

@@ -33,18 +33,18 @@ export class CopyNotes {
     private readonly changed: (url: string) => void,
   ) {}
 
-  /** Never fails. REQUIRES: the other calls come after it has resolved. */
+  /** Never fails; if the storage does, the next call reads again. REQUIRES: the other calls come after it has resolved. */
   load(): Promise<void> {
     const add = (records?: Map<string, Uint8Array>): void => {
       for (const [url, bytes] of records ?? []) {
         const note = decodeRecord<CopyNote>(bytes);
         if (note.gone && note.time! < Date.now() - GONE_AGE_MAX) this.delete(url);
-        else this.all.set(url, note);
+        else if (!this.all.has(url)) this.all.set(url, note);
       }
     };
     return (this.loading ??= Promise.resolve(this.store?.read(NOTES))
       .then(add)
-      .catch(() => {}));
+      .catch(() => (this.loading = undefined)));
   }
 
   update(url: string, fields: CopyNote): void {

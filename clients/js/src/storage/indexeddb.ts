@@ -1,9 +1,10 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
-import { SynclineError, undisturbed } from "../base/error.js";
+import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import { Leases } from "./lease.js";
 import type { Lease } from "./lease.js";
 import { Rescued } from "./rescue.js";
-import type { RecordChange, Storage } from "./storage.js";
+import type { RecordChange, RecordNotice, Storage } from "./storage.js";
+import { holdsUnsent } from "./unsent_index.js";
 
 type RecordName = Pick<RecordChange, "url" | "key">;
 
@@ -12,12 +13,22 @@ const RECORDS = "records";
 /** Milliseconds that a tab waits for a lock. Its holder may be frozen in the background. */
 const LOCK_WAIT_MAX = 15_000;
 
+export interface IndexedDbOptions {
+  /** If false, it does not ask the browser for persistent storage at the first unsent work. Firefox would ask its user. */
+  persist?: boolean;
+}
+
 /**
  * Returns a storage in the IndexedDB database `name`. Each identity and hub has its own part of it.
  * Throws 400 in a page or worker without IndexedDB. On a server, its syncer never connects and fails each request with 400.
  */
-export function indexedDbStorage(name = "syncline"): Storage {
-  const storage = new IndexedDbStorage(name);
+export function indexedDbStorage(
+  name = "syncline",
+  { persist = true, ...rest }: IndexedDbOptions = {},
+): Storage {
+  refuseUnknown(rest);
+  if (typeof persist !== "boolean") throw invalidOption("persist", "a boolean");
+  const storage = new IndexedDbStorage(name, persist);
   if (storage.unavailable && ("window" in globalThis || "importScripts" in globalThis))
     throw new SynclineError(400, "malformed", storage.unavailable);
   return storage;
@@ -41,7 +52,10 @@ class IndexedDbStorage implements Storage {
   /** Whether the last attempt to write the rescued changes has failed, as over the quota. */
   private hasUnwritten = false;
 
-  constructor(private readonly name: string) {
+  constructor(
+    private readonly name: string,
+    private mayAskToPersist: boolean,
+  ) {
     this.rescued = new Rescued(name);
   }
 
@@ -50,8 +64,9 @@ class IndexedDbStorage implements Storage {
     const keys = (await result((await this.records("readonly")).getAllKeys())).filter(
       Array.isArray,
     ) as [string, string][];
-    if (unwritten.length === 0) return keys;
     const stored = keys.map(([url, key]) => ({ url, key, value: true }));
+    this.askToPersist(stored);
+    if (unwritten.length === 0) return keys;
     return lastOfEach([...stored, ...unwritten]).flatMap(({ url, key, value }) =>
       value ? [[url, key]] : [],
     );
@@ -84,10 +99,18 @@ class IndexedDbStorage implements Storage {
 
   async write(changes: RecordChange[]): Promise<void> {
     if (this.isLost) throw new Error("the database was closed or deleted");
+    this.askToPersist(changes);
     // Written later, the rescued changes would undo these.
     const left = this.hasUnwritten ? this.rescued.find() : null;
     await this.commit(left ? lastOfEach([...left.changes, ...changes]) : changes);
     left?.remove();
+  }
+
+  /** A browser may otherwise evict the database. Workers and insecure pages cannot ask. */
+  private askToPersist(records: RecordNotice[]): void {
+    if (!this.mayAskToPersist || !records.some(holdsUnsent)) return;
+    this.mayAskToPersist = false;
+    globalThis.navigator?.storage?.persist?.().catch(() => {});
   }
 
   private async commit(changes: RecordChange[]): Promise<void> {
@@ -102,7 +125,7 @@ class IndexedDbStorage implements Storage {
       transaction.abort();
       throw error;
     }
-    transaction.commit(); // at once, since the page may be closing
+    // After an explicit commit(), Firefox may complete a transaction without a request that has failed.
     await completion(transaction);
     const names = changes.map(({ url, key, value }) => ({ url, key, ...(!value && { value }) }));
     this.channel()?.postMessage(names);
@@ -250,8 +273,15 @@ async function entriesIn<K, V>(records: IDBObjectStore, range: IDBKeyRange): Pro
 function completion(transaction: IDBTransaction): Promise<unknown> {
   return new Promise((resolve, reject) => {
     transaction.oncomplete = resolve;
+    // Firefox and WebKit may give the cause only to the request. WebKit names none if the commit finds the disk full.
+    let cause: DOMException | null = null;
+    transaction.onerror = ({ target }) => (cause ??= (target as IDBRequest).error);
     transaction.onabort = () =>
-      reject(transaction.error ?? new Error("the transaction was aborted"));
+      reject(
+        transaction.error ??
+          cause ??
+          new Error("the transaction was aborted; the disk may be full"),
+      );
   });
 }
 

@@ -146,8 +146,8 @@ export class Journal {
   /** The updates of the edits that were merged from some which had reached the storage. */
   private readonly storedInParts = new WeakSet<Uint8Array>();
   private order = 0;
-  /** Whether the storage was blocked at `load`. It may have a copy that this journal has not seen. */
-  private isUnread = false;
+  /** Whether the storage was blocked or failing at `load`. It may have a copy that this journal has not seen. */
+  isUnread = false;
   private isCached = false;
   private readonly writer = randomId().slice(0, 12);
 
@@ -178,8 +178,8 @@ export class Journal {
           this.delete(key);
     }).catch((error: unknown) => {
       if (!(error instanceof StorageFailure)) throw error;
-      if (!(error instanceof StorageBlocked)) return this.store.failed(error);
-      if (!error.hasHub) throw error;
+      if (!(error instanceof StorageBlocked)) this.store.failed(error);
+      else if (!error.hasHub) throw error;
       this.isUnread = true;
       this.store.unread.add(this.url);
     });
@@ -191,6 +191,12 @@ export class Journal {
   /** Reads the stored copy for a caller that will not write to it. */
   peek(): Promise<StoredCopy> {
     return this.read();
+  }
+
+  /** Resolves to whether the storage has the whole object, possibly from another tab. */
+  async isStoredWhole(): Promise<boolean> {
+    const record = await this.store.readOne(this.url, OBJECT);
+    return !!record && !decodeRecord<ObjectRecord>(record).only;
   }
 
   /** Notes that the program uses the copy, which is then more than a cache. */

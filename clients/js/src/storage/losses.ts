@@ -60,6 +60,16 @@ export function requireNoLoss(
     );
 }
 
+/** Throws the error of `Syncer.close` if there are such objects. */
+export function requireNoneDropped(urls: string[]): void {
+  if (urls.length === 0) return;
+  throw new SynclineError(
+    409,
+    "unsent_edits",
+    `the syncer has closed, and edits of ${listOf(urls)} may be lost: wait for flush(), or for save() with a storage`,
+  );
+}
+
 function listOf(urls: string[]): string {
   const all = [...new Set(urls)];
   const more = all.splice(NAMED_URLS_MAX).length;

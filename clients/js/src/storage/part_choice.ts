@@ -33,6 +33,8 @@ export interface Situation {
   formerHubs: string[];
   /** Empty until the program or the hub has named the user. */
   identity: string;
+  /** Whether the program has given the syncer a token or a function for one. */
+  usesTokens: boolean;
   /** The subject of the last token that the hub has confirmed. */
   confirmedSubject: string | undefined;
   claim: Claim;
@@ -151,15 +153,17 @@ function partOf(id: string, stored: User | undefined, situation: Situation): Cho
 function userOf(
   stored: User | undefined,
   wasEdited: boolean,
-  { everyone, hub, identity, confirmedSubject, claim, fresh }: Situation,
+  { everyone, hub, identity, usesTokens, confirmedSubject, claim, fresh }: Situation,
 ): User {
   const hasHadUser = everyone.some(([, other]) => other.wiped ?? isNamed(other));
   const isVisitor = !identity && claim.isVisitor && hasHadUser && (stored?.isVisitor || !wasEdited);
+  // Without any subject, a syncer that has no token would take the part for its own.
+  const standIn = identity && usesTokens ? ` ${identity}` : "";
   return {
     hub,
     earlier: claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined,
     identity: identity || (stored?.identity ?? ""),
-    subject: [confirmedSubject, claim.subject, stored?.subject].find(Boolean) ?? "",
+    subject: [confirmedSubject, claim.subject, stored?.subject].find(Boolean) ?? standIn,
     time: fresh.time,
     mark: stored?.mark ?? fresh.mark,
     ...(isVisitor && { isVisitor }),

@@ -36,11 +36,16 @@ export class StorageBlocked extends StorageFailure {
   }
 }
 
+/** Whether the storage has answered with an error, and is not just blocked. */
+export function isFailure(error: unknown): boolean {
+  return error instanceof StorageFailure && !(error instanceof StorageBlocked);
+}
+
 /** How often a call is repeated after the storage was cleared. A storage that keeps nothing fails. */
 const REPEATS_MAX = 2;
 
 export class Store {
-  /** The URLs of the objects that were opened while the storage was blocked, until their records are read. */
+  /** The URLs of the objects that were opened while the storage was blocked or failing, until their records are read. */
   readonly unread = new Set<string>();
   readonly unsent: UnsentIndex;
   /** The changes that are not being written yet, by URL and key. */
@@ -202,11 +207,11 @@ export class Store {
     return () => void Promise.allSettled([this.written()]).then(async () => (await granted)());
   }
 
-  /** If the storage is blocked, the writes go on after this has resolved. */
-  async close(): Promise<void> {
-    await this.watchdog
+  /** Resolves to the changes that the storage has failed to make. If it is blocked, the writes go on after this has resolved. */
+  close(): Promise<RecordChange[]> {
+    return this.watchdog
       .required(() => this.finish())
-      .catch((error: unknown) => error instanceof StorageBlocked || Promise.reject(error));
+      .catch((error: unknown) => (error instanceof StorageBlocked ? [] : Promise.reject(error)));
   }
 
   private written(): Promise<void> {
@@ -214,13 +219,14 @@ export class Store {
     return this.last;
   }
 
-  private async finish(): Promise<void> {
+  private async finish(): Promise<RecordChange[]> {
     this.unwatch?.();
     await this.deleting;
     await this.written().catch(() => {}); // `failed` has reported it
     clearTimeout(this.retry);
     for (const name of PAGE_EVENTS) globalThis.removeEventListener?.(name, this.pageChanged);
     await this.storage.close();
+    return [...this.waiting.values()];
   }
 
   private readonly pageChanged = ({ type }: Event): void => {

@@ -1,4 +1,4 @@
-// An object that was opened while the storage was blocked has not seen its stored copy. Usually the two
+// An object that was opened while the storage was blocked or failing has not seen its stored copy. Usually the two
 // continue like the copies of two tabs. This file handles a stored copy of another object at that URL.
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";

@@ -3,6 +3,7 @@
 // One scan fills the index. This tab's writes and the storage's notices keep it complete. It may also list
 // records that are gone, since not every notice says that it is of a deletion.
 import { CREATION, EDIT, LOST, REQUESTS } from "../base/records.js";
+import type { RecordNotice } from "./storage.js";
 
 /** @shortKeys */
 export interface IndexedRecords {
@@ -14,6 +15,11 @@ export interface IndexedRecords {
 
 export function isUnsent(key: string): boolean {
   return key.startsWith(EDIT) || key === CREATION;
+}
+
+/** Whether a record is an edit, a creation or a request. Its URL may have a user's prefix. */
+export function holdsUnsent({ url, key, value }: RecordNotice): boolean {
+  return value !== null && (isUnsent(key) || url.endsWith(REQUESTS));
 }
 
 export class UnsentIndex {

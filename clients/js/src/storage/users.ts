@@ -3,7 +3,7 @@
 // A list in the storage names the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
 import { equalityDeep } from "lib0/function";
-import { SynclineError } from "../base/error.js";
+import { logError, SynclineError } from "../base/error.js";
 import { hubOf } from "../base/hub_url.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
@@ -57,6 +57,8 @@ export interface Login {
   formerHubs: string[];
   /** The identity in the syncer's options, or "". */
   identity: string;
+  /** Whether the options have a token or a function for one. */
+  usesTokens: boolean;
   /** Resolves to "" if there is no token, and to null if it cannot be fetched now. */
   token(): Promise<string | null>;
   /** Resolves when the hub has answered the token, or cannot be reached. Resolves to true after a 401. */
@@ -118,8 +120,8 @@ export class UserStorage implements Storage {
     return (await this.partsToSignOut(await this.part()))[1];
   }
 
-  /** Deletes the user's records at every hub, and closes the storage. A sign-out passes `check`, which may throw. It deletes nothing once `isCancelled`. REQUIRES: no other call follows. */
-  async wipe(isCancelled: () => boolean, check?: (losses: Losses) => void): Promise<void> {
+  /** Deletes the user's records at every hub, and closes the storage. A sign-out passes `check`, which may throw. It deletes nothing unless `mayDelete`, which it calls last. REQUIRES: no other call follows. */
+  async wipe(mayDelete: () => boolean, check?: (losses: Losses) => void): Promise<void> {
     if (this.isWiped) return;
     try {
       const part = await this.part();
@@ -143,13 +145,13 @@ export class UserStorage implements Storage {
             recordOf({ list, id, user }),
           );
         }
-        if (isCancelled()) throw new Error("the wipe was cancelled");
+        if (!mayDelete()) throw new Error("the wipe was cancelled");
         await this.storage.write(changes);
         await this.copyList(list);
       });
       this.isWiped = true;
     } finally {
-      await this.storage.close();
+      await this.storage.close().catch(logError);
     }
   }
 
@@ -311,6 +313,7 @@ export class UserStorage implements Storage {
       if (lacksToken(user) && (await hasEdits(storage, prefixOf(id)))) edited.add(id);
     const choice = choosePart({
       everyone,
+      usesTokens: login.usesTokens,
       edited,
       hub: hubOf(login.hub),
       formerHubs: login.formerHubs.map(hubOf),

@@ -175,11 +175,7 @@ export class OfflineWork {
     const edit = this.wire.rejected.addRequest(request, error);
     if (!file) this.around.openCopies().sendStored(url);
     const object = this.around.openCopies().get(url)?.object;
-    const isHeard = [
-      object?.reportRejection(edit),
-      this.wire.reportRejection({ url, error, edit }),
-    ];
-    if (!isHeard.includes(true))
+    if (!this.wire.reportRejection({ url, error, edit }, object?.reportRejection(edit) ?? false))
       console.warn(
         `syncline: ${file ? "a file" : "the deletion"} of ${url} was rejected (${error.code} ${error.reason}): ${error.message}`,
       );

@@ -75,18 +75,19 @@ export class StoredRequests extends Emitter<{ changed: string }> {
     return this.of(url).some(({ file }) => !file);
   }
 
-  /** Makes the queue what the storage has. Never fails. */
-  load(): Promise<unknown> {
+  /** Makes the queue what the storage has. */
+  load(): Promise<void> {
     const known = [...this.queue];
     const take = (records?: Map<string, Uint8Array>): void => {
       for (const [key, { stored }] of known) if (records?.has(key) === false) this.dequeue(stored);
       for (const [key, bytes] of records ?? []) this.takeIn(key, bytes);
     };
-    const loading: Promise<unknown> = Promise.resolve(this.store?.read(REQUESTS))
-      .then(take)
+    const read = Promise.resolve(this.store?.read(REQUESTS)).then(take);
+    const loading: Promise<unknown> = read
       .catch(() => {})
       .then(() => this.loading === loading && (this.loading = null));
-    return (this.loading = this.store && loading) ?? loading;
+    this.loading = this.store && loading;
+    return read;
   }
 
   /**
@@ -233,7 +234,7 @@ export class StoredRequests extends Emitter<{ changed: string }> {
     } catch (cause) {
       const error = cause as SynclineError;
       // Another tab may have sent the file, and deleted its bytes.
-      if (error.reason === "lost") await this.load();
+      if (error.reason === "lost") await this.load().catch(() => {});
       const isFinal = owner.isConnected() && !isTransient(error) && !owner.mustWait(request);
       if (isFinal && error.code !== 401) finish = () => owner.rejects(request, error);
     }
