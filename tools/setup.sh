@@ -64,7 +64,8 @@ openapi_generator() {
 
 # Provides build/litestream/bin/litestream.
 build_litestream() {
-  local version=v0.5.17 folder=$PWD/build/litestream/bin
+  local version folder=$PWD/build/litestream/bin
+  version=$(sed -nE 's/^Install Litestream ([0-9.]+) .*/v\1/p' docs/guides/runbook.md)
   [ "$("$folder/litestream" version 2>/dev/null)" != "$version" ] || return 0
   printf 'setup: building Litestream %s, which takes a few minutes\n' "$version"
   PATH=$PATH:/usr/local/go/bin GOBIN=$folder go install "github.com/benbjohnson/litestream/cmd/litestream@$version" ||

@@ -94,6 +94,7 @@ printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncl
 printf 'repeated_threads tools/repeat_threaded.sh build/release\n' >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/hub/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'browsers node tests/e2e/js/js_browsers.mjs build/release/syncline\n' >>"$plan"
+printf 'browser_storage env SYNCLINE_ALL_BROWSERS=1 node tests/e2e/js/js_browser_storage.mjs build/release/syncline\n' >>"$plan"
 printf 'hidden_tab env SYNCLINE_HIDDEN_SECONDS=150 node tests/e2e/js/js_page_presence.mjs build/release/syncline\n' >>"$plan"
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
 printf 'oldest_yjs env SYNCLINE_SEEDS=30 node tests/install/oldest_yjs.mjs build/release/syncline\n' >>"$plan"
@@ -146,7 +147,7 @@ if planned '^(ledger_browser|browser_peer)'; then
 fi
 if planned '^lint '; then tools/setup.sh check; fi
 if planned '^litestream '; then tools/setup.sh litestream; fi
-if planned '^browsers '; then tools/setup.sh browsers; fi
+if planned '^browser\(s\|_storage\) '; then tools/setup.sh browsers; fi
 if planned '^generated_clients '; then tools/setup.sh generators; fi
 
 printf 'seeds from %s; the same again: --from %s\n' "$from" "$from"

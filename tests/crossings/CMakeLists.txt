@@ -10,11 +10,13 @@ foreach(setting hub host peers)
                        FIXTURES_REQUIRED "client_js;client_python")
 endforeach()
 
-add_test(NAME crossings.devices
-         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/devices.mjs ${SYNCLINE_RELEASE_TREE}/syncline
-                 --driver $<TARGET_FILE:crossings_driver>)
-set_tests_properties(crossings.devices PROPERTIES LABELS e2e TIMEOUT 600
-                     FIXTURES_REQUIRED "client_js;client_python")
+foreach(table devices guards_defaults)
+  add_test(NAME crossings.${table}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${table}.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+                   --driver $<TARGET_FILE:crossings_driver>)
+  set_tests_properties(crossings.${table} PROPERTIES LABELS e2e TIMEOUT 600
+                       FIXTURES_REQUIRED "client_js;client_python")
+endforeach()
 
 foreach(table guards recipes write_options)
   add_test(NAME crossings.${table}

@@ -28,7 +28,7 @@ const ROWS = [
 /** Each begins with Ann offline. She has a copy with `cell.secret`, and has not sent her edit `cell.note`. */
 const COLUMNS = {
   async "sign-out"(cell) {
-    await cell.leave();
+    await cell.leave("409 unsent_edits");
     // Without a data file, a syncer of C++ or Python cannot even name its identity. C's token callback never can.
     const code = (cell.row.storage && cell.row.language !== "c") || cell.row.language === "javascript" ? /^401/ : /^400/;
     await assert.rejects(cell.start("").then(() => cell.call("subscribe")), { code });
@@ -58,7 +58,7 @@ const COLUMNS = {
   },
 
   async "another user's start"(cell) {
-    await cell.leave();
+    await cell.leave("409 unsent_edits");
     if (cell.row.hasOneUser) {
       await assert.rejects(cell.start(tokenOf("bob")), { code: "409 other_identity" });
     } else {
@@ -112,7 +112,7 @@ const COLUMNS = {
     cell.cable.plug();
     await becomes(() => cell.call("objects"), []);
     if (cell.row.storage) assert.deepEqual(await cell.call("reports"), ["403 kicked"]);
-    await cell.leave();
+    await cell.leave("403 kicked");
     await cell.expectGone(cell.secret);
     await carl.invite(cell.url, ANN);
     await cell.expectReturn({ hasNote: false });
@@ -271,9 +271,11 @@ class Cell {
     this.isRunning = true;
   }
 
-  /** Closes the syncer. The hub is in reach afterwards. */
-  async leave() {
-    if (this.isRunning) await this.program.stop();
+  /** Closes the syncer. The hub is in reach afterwards. `loss`: why Ann's edit is gone, unless a storage has it. */
+  async leave(loss) {
+    // C++ and C only log it.
+    const isTold = loss && !this.row.storage && ["javascript", "python"].includes(this.row.language);
+    if (this.isRunning) await (isTold ? assert.rejects(this.program.stop(), { code: loss }) : this.program.stop());
     this.isRunning = false;
     this.cable.plug();
   }

@@ -24,7 +24,7 @@ const drawCursors = (states) => console.log("Alice draws", states);
 
 const AFTER = `
 object.value.invalid = true; // the rejection rebuilds the copy
-await object.flush();
+await object.flush().catch(() => {});
 await syncer.read("board"); // the hub has the handler again
 listeners.pointermove({ x: 3, y: 4 });
 bobs.awareness.setLocalState({ name: "Bob" });

@@ -60,12 +60,12 @@ syncline_e2e(hub cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
 set_property(TEST e2e.open_editors APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 
 syncline_e2e(js
-  attached_files js_blocked_tabs js_client js_compaction js_creations js_duplicates js_editor_document
+  attached_files js_blocked_tabs js_browser_storage js_client js_compaction js_creations js_duplicates js_editor_document
   js_editor_pages js_editor_rebuilds js_edits js_flat js_foresight js_frameworks js_full_storage js_hooks js_indexeddb
   js_input js_intent js_lost_acks js_lost_grants js_lost_objects js_media js_moves js_offline js_page_presence
   js_react js_react_18 js_recovery_cost js_refill js_reloads js_resume js_rewind js_second_rebuild js_server_rendering
   js_sessions js_shut_out js_sign_out js_storage_faults js_storages js_stored_edits js_table js_tabs js_tentative js_todo
-  js_typing js_values js_views local_lists sync_status)
+  js_true_results js_typing js_values js_views local_lists sync_status)
 syncline_e2e(js js_kanban ARGS ${PROJECT_SOURCE_DIR}/build/python/bin/python)
 set_property(TEST e2e.js_kanban APPEND PROPERTY FIXTURES_REQUIRED client_python)
 set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site)
@@ -84,7 +84,7 @@ endforeach()
 # The main job, for `make test`: programs share an object through a hub, also offline and across its crash.
 set_tests_properties(e2e.cli_demo e2e.js_client e2e.rest e2e.y_websocket e2e.offline e2e.kill9 PROPERTIES LABELS main)
 # These start a browser: more than one at a time would starve the others.
-foreach(name cluster_inspector inspector inspector_scale js_blocked_tabs js_editor_pages js_frameworks js_full_storage js_input
-             js_kanban js_media js_page_presence js_refill js_reloads js_sign_out js_stored_edits js_table js_todo page)
+foreach(name cluster_inspector inspector inspector_scale js_blocked_tabs js_browser_storage js_editor_pages js_frameworks
+             js_full_storage js_input js_kanban js_media js_page_presence js_refill js_reloads js_sign_out js_stored_edits js_table js_todo page)
   set_tests_properties(e2e.${name} PROPERTIES RESOURCE_LOCK browser)
 endforeach()

@@ -86,7 +86,7 @@ test("the Dockerfile's command line needs authentication, and then starts a hub"
   assert.match((await run(args, env)).stderr, /without authentication listens on loopback only/);
 
   const configuration = join(work, "container.json");
-  writeFileSync(configuration, JSON.stringify({ auth: { jwks_url: "http://127.0.0.1:1/jwks", domain: "example.org" } }));
+  writeFileSync(configuration, JSON.stringify({ auth: { jwks_url: "http://127.0.0.1:1/jwks", issuer: "login", domain: "example.org" } }));
   const hub = new Running(args.map((word) => (word.endsWith("hub.json") ? configuration : word)), env);
   t.after(() => hub.stop());
   await hub.until(({ stderr }) => stderr.includes("listening on 0.0.0.0:"), "its address");

@@ -222,7 +222,7 @@ export const EVENTS = {
     needs: "hidden paths",
     weight: 8,
     for: isTab,
-    choose: (chance) => chance.pick([null, [""], ["", "vault:"]]),
+    choose: (chance) => (chance.chance(0.1) ? null : chance.pick([[""], ["", "vault:"]])),
     perform: (_run, writer, only) => writer.select(only),
   },
   "try a revert": {

@@ -18,9 +18,9 @@ if (process.platform !== "linux" || process.arch !== "x64" || process.versions.n
   process.exit(77);
 }
 
-const project = await makeProject();
-const runnable = await bundle(project, "default");
 const { keyFile, tokenOf } = tokenIssuer();
+const project = await makeProject(tokenOf("ann", "writer", 3600));
+const runnable = await bundle(project, "default");
 const hub = await startHub({ more: ["--auth", keyFile] });
 const bob = new Syncer({ url: hub.url, token: tokenOf("bob", "writer", 3600), WebSocket, strictLists: false });
 test.after(() => Promise.all([bob.close(), hub.stop()]));
@@ -57,15 +57,14 @@ test("React Native's compiler takes the bundle of a real app", async () => {
 });
 
 test("the guide's app edits offline, restarts, and replaces a dead socket", async (t) => {
-  const open = await startHub();
-  const [laptop, database] = [syncer(open, "ann"), newDatabase()];
-  t.after(() => Promise.all([laptop.close(), open.stop()]));
+  const [laptop, database] = [syncer(hub, "ann", { token: tokenOf("ann") }), newDatabase()];
+  t.after(() => laptop.close());
   async function add(phone, name) {
     await phone.do("type", name);
     await phone.shows("typed", name);
     await phone.do("submit");
   }
-  const first = newPhone(t, { database, hub: open, isOnline: false });
+  const first = newPhone(t, { database, isOnline: false });
   assert.deepEqual(await first.do("lacks"), ["Buffer", "crypto", "document", "TextDecoder"]);
   await first.do("showApp");
   await first.shows("texts", ["Waiting to be sent"]);
@@ -73,7 +72,7 @@ test("the guide's app edits offline, restarts, and replaces a dead socket", asyn
   await first.do("call", "save");
   await first.kill();
 
-  const phone = newPhone(t, { database, hub: open });
+  const phone = newPhone(t, { database });
   await phone.do("showApp");
   await phone.shows("texts", ["☐ Käse 🧀", "Saved"]);
   const his = await laptop.subscribe("shopping");
@@ -171,7 +170,7 @@ test("a kept list opens offline, with the user's own work in the hub's order", a
 
   const phone = await start(t, { database, isOnline: false });
   await watch(phone);
-  await phone.do("open", `${folder}/new`, { initial: { title: "Fig" } });
+  await phone.do("open", `${folder}/new`, { initial: { title: "Fig" }, access: "open" });
   await phone.do("open", `${folder}/zebra`);
   await phone.do("edit", "set", "title", "Ähre");
   const titles = ["Ähre", "apple", "Éclair", "Fig"];

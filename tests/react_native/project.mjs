@@ -37,7 +37,7 @@ metro.loadConfig()
   .then(() => process.exit(0));`;
 
 /** Returns the app's folder. */
-export async function makeProject() {
+export async function makeProject(token) {
   const root = realpathSync(temporaryDirectory());
   const folder = join(root, "app");
   const write = (name, text) => {
@@ -47,6 +47,7 @@ export async function makeProject() {
   symlinkSync(PACKAGES, join(root, "node_modules"));
   cpSync(join(HERE, "app"), folder, { recursive: true });
   for (const { action, argument, code } of readSteps(readFileSync("docs/guides/react-native.md", "utf8"))) if (action === "file") write(argument, code);
+  write("token.ts", `export const token = "${token}";`);
   write("package.json", '{"name": "shopping"}');
   write("babel.config.js", 'module.exports = { presets: ["module:@react-native/babel-preset"] };');
   write("node_modules/expo/metro-config.js", EXPO_CONFIG);

@@ -108,7 +108,7 @@ export class Cell {
     if (before) return this.#checkUnchanged(before);
     if (row.needs.includes("items") || row.leaves) {
       const written = row.needs.includes("create") ? objectPath(this.newUrl) : path;
-      assert.deepEqual(await ann.http("GET", `${written}/data/items`), row.leaves ?? ["old", "new"]);
+      assert.deepEqual(await new User(this.hub, token("ann", "admin")).http("GET", `${written}/data/items`), row.leaves ?? ["old", "new"]);
     }
   }
 

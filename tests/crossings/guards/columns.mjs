@@ -37,6 +37,8 @@ const member = (role, denied, group) => ({
 export const COLUMNS = [
   { name: "no guard", expect: () => false },
   { name: "no token", token: () => "", hides: true, expect: () => "401" },
+  { name: "token without an expiry", token: (name) => token(name, "admin", "**", [], { exp: undefined }), hides: true, expect: () => "401" },
+  { name: "token with an expiry in milliseconds", token: (name) => token(name, "admin", "**", [], { exp: Date.now() }), hides: true, expect: () => "401" },
   {
     name: "token for other objects",
     // Another tenant's group may have the same name.

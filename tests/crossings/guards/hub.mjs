@@ -14,9 +14,9 @@ export const TENANT_BYTES = 100_000;
 /** Returns the path of a file with the key of the tokens. */
 export const writeKey = () => writeConfig({ kty: "oct", k: secret.toString("base64url") });
 
-export function token(name, role = "writer", object = "**", groups = []) {
+export function token(name, role = "writer", object = "**", groups = [], more = {}) {
   const encoded = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const claims = { sub: identity(name), exp: Math.floor(Date.now() / 1000) + 3600, syncline: { grants: [{ object, role }], groups } };
+  const claims = { sub: identity(name), exp: Math.floor(Date.now() / 1000) + 3600, syncline: { grants: [{ object, role }], groups }, ...more };
   const text = `${encoded({ alg: "HS256" })}.${encoded(claims)}`;
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }

@@ -93,6 +93,7 @@ export const SYNC_ROWS = {
   ping: notice("ping", {}, { nonce: 1 }),
   pong: notice("pong", {}, { nonce: 1 }),
   create: request("create", is.CREATE, ({ newUrl, schema }) => ({ url: newUrl, nonce: "", schema, access: "owner", state: firstState(), invite: [], durable: true })),
+  "create, without rules": request("create", is.CREATE, ({ newUrl, schema }) => ({ url: newUrl, nonce: "", schema, access: null, state: firstState(), invite: [], durable: true })),
   delete: request("delete", is.MANAGE),
   subscribe: request("subscribe", is.READ, SUBSCRIBE),
   partial_subscribe: request("partial_subscribe", is.READ, { ...SUBSCRIBE, only: ["/secret"] }),

@@ -136,10 +136,17 @@ test("a private document is not merged into a room that an editor has opened for
   const editor = hocuspocus(t, hub.url, "early");
   await until(() => editor.isSynced, "the first sync");
   const args = ["import", "--from", "directory", directoryWith({ "early.yjs": stateWith("secret") })];
-  const { status, stderr } = await run([...args, "--access", "private"], hub.env);
+  assert.match(await ok([...args, "--access", "private"]), / 1 created/);
+  await until(() => editor.closes.length > 0, "the end of the editor's connection");
+  assert.equal(JSON.parse(await ok(["info", "early", "--json"])).access, "private");
+
+  hocuspocus(t, hub.url, "written").doc.getText("note").insert(0, "public");
+  await until(async () => (await ok(["ls", "written"])).includes("written"), "the editor's write");
+  const written = ["import", "--from", "directory", directoryWith({ "written.yjs": stateWith("secret") })];
+  const { status, stderr } = await run([...written, "--access", "private"], hub.env);
   assert.equal(status, 1);
-  assert.match(stderr, /cannot import "early": an editor has opened the empty room/);
-  assert.match(await ok(args), / 1 merged/);
+  assert.match(stderr, /cannot import "written": .* is a Yjs room that is open to all/);
+  assert.match(await ok(written), / 1 merged/);
 });
 
 test("a repeated import sends only what is new", async (t) => {

@@ -37,7 +37,7 @@ test("check names the objects on a damaged page; the hub serves the others and l
   writeFileSync(file, bytes.fill(0, bytes.length - 2 * PAGE, bytes.length - PAGE));
   const checked = await run(["check", data, "--json"]);
   assert.equal(checked.status, 1);
-  assert.deepEqual(readdirSync(data), ["syncline.db"]);
+  assert.deepEqual(readdirSync(data), ["links.key", "syncline.db"]);
   const named = JSON.parse(checked.stdout).damaged.map((one) => one.url);
   const damaged = names.filter((name) => named.includes(url(name)));
   assert.ok(damaged.length >= 2 && damaged.length < 10, checked.stdout);

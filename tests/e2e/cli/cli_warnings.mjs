@@ -1,4 +1,4 @@
-// Rules that cannot match, and ignored schema keywords, reach the user and the hub's log.
+// Doubtful rules, and ignored schema keywords, reach the user and the hub's log.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,8 @@ function file(name, text) {
 
 const allow = '{"effect":"allow","actions":["read","subscribe","write","administer"],"who":"*"}';
 const denying = (fields) => `{"rules":[${allow},{"effect":"deny","actions":"write",${fields}}]}`;
-const typos = denying('"who":"*","who":"group:intern","path":"/prix€/"');
+const typos = denying('"who":"group:intern","path":["/prix€/1","/2"]');
+const repeated = denying('"who":"*","who":"group:interns"');
 const correct = denying('"who":"group:interns","path":"/price"');
 const configWith = (group) =>
   file("config.json", `{"groups":{"interns":[]},"access":${denying(`"who":"group:${group}"`)}}`);
@@ -26,7 +27,7 @@ const logged = (text) => hub.until(({ stderr }) => stderr.includes(text), text);
 
 function assertAllThree(warnings) {
   assert.equal(warnings.length, 3, warnings.join("\n"));
-  for (const cause of [/repeated key/, /trailing slash/, /group:intern\\?" is not defined/])
+  for (const cause of [/map key \\?"1/, /map key \\?"2/, /group:intern\\?" is not defined/])
     assert.ok(warnings.some((warning) => cause.test(warning)), `${cause} in ${warnings}`);
 }
 
@@ -51,7 +52,8 @@ test("create, import, access and policy check print each warning once", async ()
     assert.equal(status, 0, stderr);
     assertAllThree(stderr.split("\n").filter((line) => line.startsWith("syncline: warning: ")));
   }
-  await logged(`${url}: rule 2, path: "/prix€/" has a trailing slash`);
+  await logged(`${url}: rule 2, path: "/prix€/1" matches the map key`);
+  assert.match((await run(["access", url, file("repeated.json", repeated)], hub.env)).stderr, /^syncline: .*repeated key "who"/);
   assert.equal((await run(["access", url, file("correct.json", correct)], hub.env)).stderr, "");
 });
 
@@ -64,15 +66,16 @@ test("REST keeps its status codes and adds warnings", async () => {
   assertAllThree((await created.json()).warnings);
 
   const object = `${objects}/${encodeURIComponent(url)}`;
-  const changed = await fetch(`${object}/access`, { method: "PUT", body: denying('"who":"*","path":"/a//b"') });
+  const changed = await fetch(`${object}/access`, { method: "PUT", body: denying('"who":"*","path":"/a/1"') });
   assert.equal(changed.status, 204);
-  assert.match(changed.headers.get("Warning"), /^299 - "rule 2, path: \\"\/a\/\/b\\" has a double slash/);
-  await logged(`${url}: rule 2, path: "/a//b"`);
+  assert.match(changed.headers.get("Warning"), /^299 - "rule 2, path: \\"\/a\/1\\" matches the map key/);
+  await logged(`${url}: rule 2, path: "/a/1"`);
   assert.equal((await (await fetch(object)).json()).warnings.length, 1);
 
-  const repeated = await fetch(`${object}/access`, { method: "PUT", body: typos });
-  assertAllThree(repeated.headers.get("Warning").split("299 - ").slice(1));
-  await logged(`${url}: repeated key "who"`);
+  const doubtful = await fetch(`${object}/access`, { method: "PUT", body: typos });
+  assertAllThree(doubtful.headers.get("Warning").split("299 - ").slice(1));
+  const refused = await fetch(`${object}/access`, { method: "PUT", body: repeated });
+  assert.equal((await refused.json()).error.reason, "ineffective_rule");
 
   const fixed = await fetch(`${object}/access`, { method: "PUT", body: correct });
   assert.equal(fixed.headers.get("Warning"), null);

@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { rmSync, statSync } from "node:fs";
 import { createServer } from "node:http";
+import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../support/until.mjs";
@@ -93,7 +95,7 @@ test("a link ends with its holder's configured role, and keeps the grants that r
   const settings = (support) => ({ auth: { grants }, roles: { support } });
   const hub = await startTokenHub(t, settings([TIM]));
   const member = { org: { ids: ["globex", "a&b"] } };
-  const { url: object } = await hub.connect(tokenOf("ann", member)).create("yjs://local/orgs/a%26b/album", {});
+  const { url: object } = await hub.connect(tokenOf("ann", member)).create("yjs://local/orgs/a%26b/album", {}, { access: "owner" });
   const send = async (token, method, path, body) => (await fetch(`${hub.http}${objectPath(object)}/${path}?token=${token}`, { method, body })).text();
   const { file } = JSON.parse(await send(tokenOf("ann", member), "POST", "files", "a photo"));
   const claims = [{}, { org: { ids: "globex" } }, member, { syncline: { grants: [{ object: "**", role: "reader" }] } }];
@@ -148,6 +150,20 @@ test("a link ends when the application's backend withdraws the object", async (t
   // A download that is running when the right ends is cut off, so this asks only for the status.
   await until(async () => !(await fetch(link, { method: "HEAD" })).ok, "the end of the link");
   assert.match(await outcome(link), /^404 /);
+});
+
+test("a link survives a restart without links.secret, until links.key is deleted", async (t) => {
+  const { hub, board, photo } = await album(t);
+  const path = (await board.fileUrl(photo)).replace(/^.*?(?=\/api)/, "");
+  await hub.stop();
+  const key = join(hub.data, "links.key");
+  assert.equal(statSync(key).mode & 0o077, 0);
+  for (const expected of ["a photo", "401 invalid_link"]) {
+    const next = await startTokenHub(t, {}, { data: hub.data });
+    assert.equal(await outcome(next.http + path), expected);
+    await next.stop();
+    rmSync(key);
+  }
 });
 
 test("links.secret keeps links across a restart, and another one ends them", async (t) => {

@@ -69,7 +69,7 @@ test("a client that half-closes gets every response in full", async () => {
 
 for (const { name, open, status } of [
   { name: "a missing object", open: false, status: 201 },
-  { name: "a room that a provider has opened", open: true, status: 204 },
+  { name: "a room that a provider has opened", open: true, status: 201 },
 ]) {
   test(`of many clients that race to seed ${name}, one succeeds`, async (t) => {
     if (open) await openRoom(t, name);

@@ -26,9 +26,9 @@ test("--check-config opens no port and no data, and fetches nothing", async (t) 
 });
 
 test("--check-config prints warnings, and checks the options too", async () => {
-  const { status, stderr } = await check({ auth: { jwks_url: JWKS } });
+  const { status, stderr } = await check({ auth: { jwks_url: JWKS, issuer: "login" } });
   assert.equal(status, 0);
-  assert.match(stderr, /neither issuer nor audience[^]*has no grants/);
+  assert.match(stderr, /has no grants/);
   assert.match((await check({}, "--listen", "0.0.0.0:4455")).stderr, /listens on loopback only/);
   assert.match((await check({}, "--origin", "example.org")).stderr, /invalid origin/);
   assert.match((await check({}, "--origin", "https://a*.org")).stderr, /matches no page/);

@@ -20,12 +20,11 @@ const GUIDE = readFileSync(new URL("../../../docs/guides/runbook.md", import.met
 test.afterEach(killChildren);
 
 /** Starts Litestream with the guide's configuration, on folders of the test. */
-function replicate(hub, through = []) {
-  const folder = temporaryDirectory();
+function replicate(hub, through = [], folder = temporaryDirectory()) {
   const config = join(folder, "litestream.yml");
   writeFileSync(config, /```yaml\n([^`]*)```/.exec(GUIDE)[1].replace("/var/lib/syncline", hub.data).replace("/mnt/backups", folder));
   const copier = new Running(["replicate", "-config", config], {}, undefined, through, LITESTREAM);
-  Object.assign(copier, { config, replica: join(folder, "syncline") });
+  Object.assign(copier, { config, folder, replica: join(folder, "syncline") });
   /** Restores the replica into a new data directory. Returns it, or null if Litestream fails, with its `complaint`. */
   copier.restore = async () => {
     const [file, data] = [join(temporaryDirectory(), "replica.db"), temporaryDirectory()];
@@ -90,6 +89,35 @@ test("the replica of a busy hub has every acknowledged note and file", async () 
     assert.deepEqual(digestsOf(await Promise.all(stored)), files[book]);
   }
   console.log(`${noteCount} notes and ${fileCount} files in ${seconds} s, none lost`);
+});
+
+test("the replica is whole although Litestream was stopped while the log wrapped", async () => {
+  const hub = await startHub();
+  await succeeds(hub, "POST", "", { url: "plan", data: {} });
+  const log = join(hub.data, "syncline.db-wal");
+  // SQLite's checkpoint sequence number.
+  const wraps = () => readFileSync(log).readUInt32BE(12);
+  let count = 0;
+  const saveNote = () => succeeds(hub, "POST", "", { url: `note${count++}`, data: { text: noise(16_000) } });
+  let copier = replicate(hub);
+  async function catchUp() {
+    await succeeds(hub, "PUT", "/plan/data/count", count);
+    await until(async () => (await replicated(copier))?.count === count, "the replica", 60_000);
+  }
+  for (let stops = 0; stops < 3; stops++) {
+    for (let notes = 0; notes < 60; notes++) await saveNote();
+    await catchUp();
+    await copier.stop();
+    for (const before = wraps(); wraps() === before; ) await saveNote();
+    copier = replicate(hub, [], copier.folder);
+    // Small writes, so that the new log stays shorter than the one that Litestream has copied.
+    for (let keys = 0; keys < 15; keys++, await sleep(200)) await succeeds(hub, "PUT", "/plan/data/keys", keys);
+    await catchUp();
+  }
+  await hub.stop();
+  await copier.stop();
+  const restored = await startHub({ data: (await copier.restore()) ?? assert.fail(copier.complaint) });
+  for (let at = 0; at < count; at++) await succeeds(restored, "GET", `/note${at}/data/text`);
 });
 
 test("the replica is whole after both programs were killed", async () => {

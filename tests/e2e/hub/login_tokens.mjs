@@ -104,7 +104,7 @@ test("another library verifies what the command signs", async () => {
 test("a numeric subject keeps all its digits, also for the command", async (t) => {
   const hub = await startLoginHub(t, { secret });
   for (const sub of ["42", "9007199254740993", "9007199254740992"]) {
-    assert.equal(await identityOf(hub, signText('{"alg":"HS256"}', `{"sub":${sub}}`)), `hyperty://example.org/${sub}`);
+    assert.equal(await identityOf(hub, signText('{"alg":"HS256"}', `{"sub":${sub},"exp":4000000000}`)), `hyperty://example.org/${sub}`);
   }
   const { status, stderr } = await run(["create", "by-number"], { ...hub.env, SYNCLINE_TOKEN: await signToken(shared, { sub: 42 }) });
   assert.equal(status, 0, stderr);
@@ -125,13 +125,9 @@ test("a logout token is no login", async (t) => {
   assert.match(await whyRejected(hub, await signToken(shared, { sub: "alice" }, { typ: "logout+jwt" })), /logout token/);
 });
 
-test("a token that never expires is logged, and max_token_age rejects it", async (t) => {
-  const [lenient, strict] = await Promise.all([{}, { max_token_age: "1h" }].map((more) => startLoginHub(t, { secret, ...more })));
-  for (const [exp, why] of [[undefined, /has no expiry/], [Date.now() + 60_000, /in milliseconds/]]) {
-    const token = await signToken(shared, { sub: "alice", exp });
-    assert.equal(await statusOf(lenient, token), 200);
-    await lenient.until(({ stderr }) => why.test(stderr), "a warning");
-    assert.match(await whyRejected(strict, token), why);
-  }
+test("a token that never expires is rejected", async (t) => {
+  const strict = await startLoginHub(t, { secret });
+  for (const [exp, why] of [[undefined, /has no expiry/], [Date.now() + 60_000, /in milliseconds/]])
+    assert.match(await whyRejected(strict, await signToken(shared, { sub: "alice", exp })), why);
   assert.equal(await statusOf(strict, await signToken(shared, { sub: "alice" })), 200);
 });

@@ -77,7 +77,7 @@ test("only the first invalid member makes the hub load its document again", asyn
   t.mock.method(console, "warn", () => {});
   for (let round = 0; round < 10; round++) {
     board.value.title = round;
-    await board.flush();
+    await assert.rejects(board.flush(), { code: 422 });
     await owner.edit(board.url, [{ op: "set", pointer: `/round${round}`, value: [] }]);
   }
   const messages = board.rejected.map(({ error }) => error.message);

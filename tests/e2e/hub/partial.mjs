@@ -37,6 +37,8 @@ const deal = () => dealer.create(unique(), { table: [], hands: { [id("alice")]: 
 
 async function session(name, storage) {
   sessions.push(offlineSyncer(hub, name, storage));
+  // The tests read the rejected edits from their objects.
+  sessions.at(-1).on("rejected", () => {});
   await sessions.at(-1).goOnline();
   return sessions.at(-1);
 }

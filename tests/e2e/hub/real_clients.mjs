@@ -96,7 +96,7 @@ for (const connect of [yWebsocket, hocuspocus]) {
 
     text(yWebsocket(t, guarded.url, typed, { token: tokenOf("ann") })).insert(0, "hello");
     await shows(readers[0], "hello");
-    await asAnn.ok(["create", created, "--data", '{"a":1}']);
+    await asAnn.ok(["create", created, "--access", "owner", "--data", '{"a":1}']);
     await until(() => readers[1].doc.getMap("data").get("a") === 1, "the created object");
   });
 

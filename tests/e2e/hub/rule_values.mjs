@@ -361,7 +361,7 @@ test("self matches one's own entry of a set", async () => {
   await holds(object, () => !(key in object.value.likes), "the removal");
 });
 
-test("a value or a test that cannot match gets a warning", async () => {
+test("a value that cannot match gets a warning, and such a test is refused", async () => {
   const [who, when] = [deny("write", null, { who: "at:/x" }), (tests, actions = "write") => deny(actions, "/y", { when: tests })];
   const cases = [
     [{ [id("bob")]: true }, who, /names no identity/],
@@ -371,10 +371,7 @@ test("a value or a test that cannot match gets a warning", async () => {
     [id("*"), who, /only in a list or a set/],
     [[id("bob")], deny("write", null, { who: "at:/x/first" }), /leads into a list/],
     [[1], when({ "at:/x": 1 }), /fails every test/],
-    [5, when({ "at:/x": { greater_than: "1" } }), /finds 5, which never matches "1"/],
-    [5, when({ new: { between: [9, 1] } }), /never matches/],
-    [5, when({ new: { greater_than: 1, less_than: "9" } }), /never matches/],
-    [5, when({ new: 1 }, "remove"), /a removal has no new value/],
+    [5, when({ "at:/x": "1" }), /finds 5, which never matches "1"/],
     [5, when({ "at:/y": 1 }), /use "new"/],
     [5, when({ "at:/y": 1, new: 2, "at:/x": [null, 4] }), /^$/],
     ...[null, [], [id("*")], setOf([id("a@b")])].map((x) => [x, who, /^$/]),
@@ -384,6 +381,8 @@ test("a value or a test that cannot match gets a warning", async () => {
     const { text } = await request(null, null, { url, data: { x }, access: rules(rule) }, { name: "owner" });
     for (const { warnings = [] } of [JSON.parse(text), await owner.describe(url)]) assert.match(warnings.join(), warning);
   }
+  for (const rule of [when({ new: { between: [9, 1] } }), when({ new: { greater_than: 1, less_than: "9" } }), when({ new: 1 }, "remove")])
+    await assert.rejects(owner.create(unique(), {}, { access: rules(rule) }), { reason: "ineffective_rule", message: /never matches/ });
   const url = unique();
   const { stderr } = await run(["create", url, "--data", '{"x": ["secret"]}', "--access", fileWith(rules(who, deny("read", "/x"))), ...as("owner")], hub.env);
   assert.match(stderr, /"secret", which is no identity/);

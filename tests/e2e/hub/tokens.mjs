@@ -91,7 +91,7 @@ function follow(room, word) {
 test("tokens of all four algorithms let in, as whom they say", async () => {
   for (const alg of Object.keys(signatures)) {
     const url = unique(alg);
-    await ok(["create", url], token("alice", "writer", { alg }));
+    await ok(["create", url, "--access", "owner"], token("alice", "writer", { alg }));
     assert.equal(JSON.parse(await ok(["info", url, "--json"], token("bob", "reader", { alg }))).owner, identity("alice"));
   }
 });
@@ -139,7 +139,7 @@ test("a grant says what exists and how much of the rules holds", async () => {
 
 test("what is somebody else's, no token makes its bearer's", async () => {
   const url = unique();
-  await ok(["create", url], token("ann", "owner"));
+  await ok(["create", url, "--access", "owner"], token("ann", "owner"));
   await ok(["transfer", url, identity("bob")], token("ann", "owner"));
   await fails(["accept", url], token("bob", "reader"), /may not take over .* its token grants reader/);
   await ok(["accept", url], token("bob", "writer"));
@@ -150,7 +150,7 @@ test("what is somebody else's, no token makes its bearer's", async () => {
 
 test("watch ends with its token, since it has no other", async () => {
   const url = unique();
-  await ok(["create", url], token("alice", "writer"));
+  await ok(["create", url, "--access", "owner"], token("alice", "writer"));
   const watch = new Running(["watch", url], { ...hub.env, SYNCLINE_TOKEN: token("bob", "reader", { seconds: 2 }) });
   assert.equal((await within(watch.exited, "its end")).status, 1);
   assert.match(watch.stderr, /the token has expired/);
@@ -213,7 +213,7 @@ test("a client with a function stays connected beyond its first token", async ()
   const states = [];
   const fresh = () => (++asked, token("alice", "writer", { seconds: 4 }));
   const alice = new Syncer({ url: hub.url, WebSocket, token: fresh });
-  ended.push(() => alice.close());
+  ended.push(() => alice.close().catch(() => {}));
   alice.on("state", ({ state }) => states.push(state));
   const url = unique();
   const mine = await alice.create(url, { n: 0 }, { access: "open" });

@@ -228,7 +228,7 @@ test("a rejection is logged with its path and reason, unless it has a listener",
   const object = await owner.create(unique(), { n: 1 }, { schema: POSITIVE });
   object.transact(() => Object.assign(object.value, { n: -1, map: {} }));
   object.value.map.inner = 1;
-  await object.flush();
+  await assert.rejects(object.flush(), { code: 422 });
   object.on("rejected", () => {});
   object.value.n = -2;
   await object.flush();

@@ -296,7 +296,7 @@ test("a schema rejects one hot value of a turn, and the others stay", async () =
     object.value[name].x = expected[name].x = 1;
     if (name !== "c") expected[name].pos = { x: 1, y: 1 };
   }
-  await object.flush();
+  await assert.rejects(object.flush(), { code: 422 });
   assert.deepEqual([object.value, await alice.read(object.url)], [expected, expected]);
   const set = (key, value) => ({ type: "set", root: "data", path: ["c", "pos", key], value });
   assert.deepEqual(object.rejected.map(({ writes }) => new Set(writes)), [new Set([set("x", "text"), set("y", 1)])]);

@@ -19,7 +19,7 @@ const WRITES = 12;
 const BOB = "hyperty://example.org/bob";
 const KEYS = ["a", "b", "c/~"];
 const FOLLOW = { effect: "allow", actions: ["read", "subscribe", "administer"], who: "*" };
-const SURE = ["*", "*", "*", "owner", "subscriber", "anonymous", BOB, "hyperty://*/b*", "hyperty://**e", "hyperty://*"];
+const SURE = ["*", "*", "*", "owner", "subscriber", "anonymous", BOB, "hyperty://*/b*", "hyperty://**e", "hyperty://*/x*"];
 const UNSURE = ["creator", "creator", "creator", "creator", "invited", "group:staff", "role:none"];
 
 function file(content) {

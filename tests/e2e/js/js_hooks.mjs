@@ -1,6 +1,6 @@
 // useObject, useValue, useList and useFileUrl with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import test from "node:test";
@@ -218,7 +218,7 @@ test("a storage keeps the pages of 32 lists", async () => {
   assert.equal(size, 32);
 });
 
-test("useFileUrl keeps its link offline, replaces it after a restart, and drops it at a kick", async (t) => {
+test("useFileUrl keeps its link offline, replaces it after a restart without its secret, and drops it at a kick", async (t) => {
   let away = await startHub();
   const [owner, guest] = [syncer(away, "alice"), syncer(away, "bob")];
   t.after(() => Promise.all([owner.close(), guest.close(), away.stop()]));
@@ -234,6 +234,7 @@ test("useFileUrl keeps its link offline, replaces it after a restart, and drops 
   await page.shows("first");
   await away.stop();
   await page.shows("first");
+  rmSync(join(away.data, "links.key"));
   away = await startHub({ port: away.port, data: away.data });
   for (const client of [owner, guest]) client.reconnect();
   await page.shows("another");

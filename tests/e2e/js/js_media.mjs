@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import test from "node:test";
 import { build } from "esbuild";
@@ -85,8 +86,9 @@ for (const [framework, program] of Object.entries(PROGRAMS)) {
     });
     for (let round = 0; round < 2; round++) {
       const former = await players.first().getAttribute("src");
-      // A restart ends all links.
       await hub.stop();
+      // This ends all links.
+      rmSync(resolve(hub.data, "links.key"));
       hub = await startHub({ port: hub.port, data: hub.data });
       await loaded(former);
       assert.deepEqual(

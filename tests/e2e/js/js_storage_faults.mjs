@@ -74,7 +74,7 @@ for (const methods of [["write"], ["keys", "read", "write", "lock"]]) {
     for (const method of methods) storage.failing.add(method);
     const alice = start("alice", storage);
     alice.on("storageError", ({ message }) => errors.add(message));
-    await alice.goOnline();
+    await alice.goOnline({ flush: false });
     const object = await alice.subscribe(url);
     object.value.list.push("online");
     await object.flush();

@@ -1,7 +1,7 @@
 // What every Storage of the JavaScript client must do, and what is special about the one in SQLite.
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -119,6 +119,24 @@ for (const mode of ["DELETE", "WAL"]) {
     await storage.write([{ url: "board", key: "note", value: null }]);
     await storage.close();
     assert.ok(!isStored());
+  });
+}
+
+for (const mode of ["DELETE", "WAL"]) {
+  test(`an existing SQLite database gets durable commits and gives space back, in the journal mode ${mode}`, async (t) => {
+    const path = newPath();
+    const [storage, database] = openSqlite(t, path);
+    await database.query(`PRAGMA journal_mode = ${mode}`);
+    await database.query("CREATE TABLE syncline_records (url TEXT NOT NULL, key TEXT NOT NULL, value BLOB, PRIMARY KEY (url, key))");
+    await database.query("INSERT INTO syncline_records VALUES ('board', 'kept', x'07'), ('board', 'old', zeroblob(9000000))");
+    await storage.write([put("board", "photo", 9e6)]);
+    await storage.write(["old", "photo"].map((key) => ({ url: "board", key, value: null })));
+    await storage.write([put("board", "later", 1)]);
+    const bytes = readdirSync(join(path, "..")).reduce((sum, file) => sum + statSync(join(path, "..", file)).size, 0);
+    assert.ok(bytes < (mode === "WAL" ? 4.5e6 : 1e5), `${bytes} bytes`);
+    assert.deepEqual([...(await storage.read("board")).keys()].sort(), ["kept", "later"]);
+    const settings = await database.libraries["expo-sqlite"].getAllAsync("PRAGMA synchronous", []);
+    assert.deepEqual([...settings, ...(await database.libraries["expo-sqlite"].getAllAsync("PRAGMA fullfsync", []))], [{ synchronous: 3 }, { fullfsync: 1 }]);
   });
 }
 

@@ -17,6 +17,8 @@ const point = new Point();
 const cycle = {};
 cycle.self = cycle;
 const BUILT_IN = [
+  () => {},
+  Symbol("due"),
   new Map([[1, 2]]),
   new Set([1]),
   new ArrayBuffer(1),
@@ -32,7 +34,6 @@ const KEPT = {
   error: Object.assign(new Error(), { code: 7 }),
   empty: [{}, [], null, undefined, Object.create(null)],
   form: { $type: "text", text: "a" },
-  method() {},
 };
 
 /** For each way to send a value, a function that resolves to what has arrived. */

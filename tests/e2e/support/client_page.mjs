@@ -7,17 +7,17 @@ import { launchChromium } from "./browser.mjs";
 
 const ENTRY = 'import * as syncline from "@syncline/client"; import * as Y from "yjs"; Object.assign(globalThis, { syncline, Y });';
 
-/** Resolves to the module that defines those globals. */
-export async function bundleClient() {
+/** Resolves to the module that defines those globals, and then runs `more`. */
+export async function bundleClient(more = "") {
   const input = fileURLToPath(new URL("entry.js", import.meta.url));
-  const plugins = [{ name: "entry", resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? ENTRY : null) }];
+  const plugins = [{ name: "entry", resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? ENTRY + more : null) }];
   const { output } = await build({ configFile: false, logLevel: "error", plugins, build: { write: false, minify: false, rollupOptions: { input } } });
   return output[0].code;
 }
 
-/** Resolves to the page's HTTP server. The page runs `program` after the client has loaded. */
-export async function servePage(program = "") {
-  const client = await bundleClient();
+/** Resolves to the page's HTTP server. The page runs `program` after the client has loaded. `bundled` may import modules. */
+export async function servePage(program = "", bundled = "") {
+  const client = await bundleClient(bundled);
   const server = createServer(({ url }, response) => {
     const isScript = url === "/client.js";
     response.setHeader("content-type", isScript ? "text/javascript" : "text/html");

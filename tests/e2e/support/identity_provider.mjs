@@ -25,10 +25,12 @@ export function makeKey(alg = "ES256", kid = randomUUID()) {
   return { alg, kid, privateKey, publicKey, jwk: { ...publicKey.export({ format: "jwk" }), kid, alg, use: "sig" } };
 }
 
+export const ISSUER = "https://login.example.org/";
+
 /** Signs a token that is valid for ten minutes, unless `claims` say otherwise. */
 export function signToken({ alg, kid, privateKey }, claims, header = {}) {
   const now = Math.floor(Date.now() / 1000);
-  return new SignJWT({ iat: now, exp: now + 600, ...claims })
+  return new SignJWT({ iss: ISSUER, iat: now, exp: now + 600, ...claims })
     .setProtectedHeader({ alg, kid, typ: "JWT", ...header })
     .sign(privateKey);
 }

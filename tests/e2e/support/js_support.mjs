@@ -1,7 +1,6 @@
 // A JavaScript client whose network a test switches on and off.
-import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { syncerDefaults, within } from "./support.mjs";
+import { syncerDefaults, TestSyncer, within } from "./support.mjs";
 
 /** A socket that fails to connect. */
 export class NoNetwork {
@@ -17,7 +16,7 @@ export function offlineSyncer(hub, name, storage, options) {
   function Socket(...all) {
     return online ? (syncer.socket = new WebSocket(...all)) : new NoNetwork();
   }
-  const syncer = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage, ...syncerDefaults, ...options });
+  const syncer = new TestSyncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage, ...syncerDefaults, ...options });
   const reach = async (state) => {
     while (syncer.state !== state) await within(syncer.once("state"), `state "${state}"`);
   };

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { WebSocket } from "ws";
-import { writeTemporary } from "./identity_provider.mjs";
+import { ISSUER, writeTemporary } from "./identity_provider.mjs";
 import { startHub, unique, within } from "./support.mjs";
 
 export const EVERYONE_WRITES = [{ who: "*", object: "**", role: "writer" }];
 
 /** Returns a configuration with the domain example.org, in which every user is a writer unless `auth` has grants. */
-export const configWith = (auth) => ({ auth: { domain: "example.org", grants: EVERYONE_WRITES, ...auth } });
+export const configWith = (auth) => ({ auth: { domain: "example.org", grants: EVERYONE_WRITES, ...(auth.jwks_url && { issuer: ISSUER }), ...auth } });
 
 /** Starts a hub with two threads that ends with the test `t`. `hub.config` is the path of its configuration. */
 export async function startLoginHub(t, auth, more = [], through = []) {

@@ -24,6 +24,8 @@ export async function startSite(t) {
     async tab(name, { offline = false, stored = true } = {}) {
       storages[name] ??= fileStorage(join(folder, `${name}.db`));
       const tab = track(offlineSyncer(hub, name, stored ? storages[name] : undefined));
+      // Otherwise a rejection would fail the flush of `connect`.
+      if (!stored) tab.on("rejected", () => {});
       if (!offline) await connect(tab);
       return tab;
     },

@@ -180,11 +180,11 @@ export const unique = (() => {
 
 /** Commands to one hub. */
 export function asking(hub) {
-  /** Succeeds, and says nothing on standard error. */
+  /** Succeeds, and says nothing on standard error but what every restore says. */
   async function ok(args, input) {
     const { status, stdout, stderr } = await run(args, hub.env, input, hub.executable);
     assert.equal(status, 0, `syncline ${args.join(" ")}: ${stderr}`);
-    assert.equal(stderr, "");
+    assert.equal(args[0] === "restore" ? stderr.replace(/.*later kicks are undone.*\n/, "") : stderr, "");
     return stdout;
   }
   /** Fails with status 1 and one line. */
@@ -201,6 +201,13 @@ export function asking(hub) {
 /** Options of every syncer that these helpers make. A file that tests moves in plain lists sets `strictLists` to false. */
 export const syncerDefaults = {};
 
+/** A test may leave unsent or rejected edits behind. js_true_results.mjs has the errors of `close`. */
+export class TestSyncer extends Syncer {
+  close() {
+    return super.close().catch((error) => (error.code === 500 ? Promise.reject(error) : undefined));
+  }
+}
+
 export function syncer(hub, name, options = {}) {
-  return new Syncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket, ...syncerDefaults, ...options });
+  return new TestSyncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket, ...syncerDefaults, ...options });
 }

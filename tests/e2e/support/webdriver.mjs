@@ -1,13 +1,13 @@
 // Debian's Firefox and WebKit, which Playwright cannot drive: it needs builds of its own.
 // Each launcher resolves to `{ version, goto(url), run(body, argument), type(text) }`, and stops with the test `t`.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execSync, spawn } from "node:child_process";
 import { on, once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
-import { WebSocket } from "ws";
+import { WebSocket, WebSocketServer } from "ws";
 import { DEADLINE, until } from "../../support/until.mjs";
 import { freePort } from "./free_ports.mjs";
 import { temporaryDirectory, within } from "./support.mjs";
@@ -42,8 +42,8 @@ async function listen() {
 const callOf = (body, argument) => `(async () => JSON.stringify((await (${body})(${JSON.stringify(argument)})) ?? null))()`;
 const keysOf = (text) => [{ type: "key", id: "keyboard", actions: [...text].flatMap((value) => [{ type: "keyDown", value }, { type: "keyUp", value }]) }];
 
-/** Speaks WebDriver BiDi, since Debian has no geckodriver. */
-export async function launchFirefox(t) {
+/** Speaks WebDriver BiDi, since Debian has no geckodriver. `more`: further preferences. */
+export async function launchFirefox(t, more = {}) {
   // Firefox's own requests end at this proxy. It uses none for loopback addresses.
   const proxy = await listen();
   t.after(() => proxy.close());
@@ -58,6 +58,7 @@ export async function launchFirefox(t) {
     "network.captive-portal-service.enabled": false,
     "network.trr.mode": 5,
     "network.websocket.delay-failed-reconnects": false,
+    ...more,
   };
   const profile = temporaryDirectory();
   writeFileSync(join(profile, "user.js"), Object.entries(preferences).map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`).join(""));
@@ -86,10 +87,43 @@ export async function launchFirefox(t) {
 }
 
 /** WebKitGTK has no headless mode, so it gets an X server. */
-export async function launchWebKit(t) {
+async function webKitEnvironment(t) {
   const [, display] = await start(t, "Xvfb", ["-displayfd", "1", "-nolisten", "tcp"], { ready: /^(\d+)\n/m });
+  return { DISPLAY: `:${display}`, NO_AT_BRIDGE: "1", WEBKIT_DISABLE_COMPOSITING_MODE: "1" };
+}
+
+/** What a page needs for launchWebKitOn(). */
+export const REMOTE_CONTROL = `if (location.hash) {
+  const socket = new WebSocket("ws://127.0.0.1:" + location.hash.slice(1));
+  socket.onmessage = async ({ data }) => socket.send(await (0, eval)(data).catch((error) => JSON.stringify({ thrown: String(error) })));
+}`;
+
+/** Under WebDriver, WebKit stores in memory and without a limit. This one has its data on `volume` (volume.mjs), and only one page. */
+export async function launchWebKitOn(t, volume) {
+  const control = new WebSocketServer({ host: "127.0.0.1", port: 0 });
+  await once(control, "listening");
+  t.after(() => control.close());
+  const { data, through } = volume.options;
+  const [browser] = execSync("ls /usr/lib/*/webkit2gtk-4.*/MiniBrowser", { encoding: "utf8" }).split("\n");
+  let socket;
+  return {
+    async goto(url) {
+      const connected = once(control, "connection");
+      if (socket) socket.send("location.reload(), new Promise(() => {})");
+      else await start(t, through[0], [...through.slice(1), browser, `${url}#${control.address().port}`], { env: { ...(await webKitEnvironment(t)), XDG_DATA_HOME: data } });
+      [socket] = await within(connected, "the page", START_MS);
+    },
+    async run(...call) {
+      socket.send(callOf(...call));
+      const [answer] = await within(once(socket, "message"), "the page's answer", START_MS);
+      return JSON.parse(answer);
+    },
+  };
+}
+
+export async function launchWebKit(t) {
   const port = await freePort();
-  await start(t, "WebKitWebDriver", ["--host=127.0.0.1", `--port=${port}`], { env: { DISPLAY: `:${display}`, NO_AT_BRIDGE: "1", WEBKIT_DISABLE_COMPOSITING_MODE: "1" } });
+  await start(t, "WebKitWebDriver", ["--host=127.0.0.1", `--port=${port}`], { env: await webKitEnvironment(t) });
   await until(() => fetch(`http://127.0.0.1:${port}/status`).then(({ ok }) => ok, () => false), "WebKitWebDriver");
   async function send(path, body) {
     const response = await fetch(`http://127.0.0.1:${port}/session${path}`, { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(START_MS) });

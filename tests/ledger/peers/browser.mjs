@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { join } from "node:path";
-import { Syncer } from "@syncline/client";
-import { createWebSocketStream, WebSocket, WebSocketServer } from "ws";
+import { createWebSocketStream, WebSocketServer } from "ws";
 import { PeerBrowser, servePeerPage } from "../../e2e/support/peer_page.mjs";
-import { Peer } from "./peer.mjs";
+import { clientAt, Peer } from "./peer.mjs";
 
 const site = await servePeerPage();
 
@@ -43,7 +42,7 @@ export class BrowserPeer extends Peer {
       await once(this.#bridge, "listening");
     }
     this.syncer?.reconnect();
-    this.syncer ??= new Syncer({ url: `${this.#url}/sync`, identity: "hyperty://local/user", WebSocket, strictLists: false });
+    this.syncer ??= clientAt(`${this.#url}/sync`);
   }
 
   /** Moves the client to a new tab, which then takes the peer over. */

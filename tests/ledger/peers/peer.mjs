@@ -57,13 +57,14 @@ export class Peer {
     this.gossipPort = Number(/gossip on net:\S+:(\d+)~/.exec(this.#process.stderr)[1]);
     this.#gate ??= await new Gate(() => this.#process?.port).listen();
     this.syncer?.reconnect();
-    this.syncer ??= new Syncer({ url: `ws://127.0.0.1:${this.#gate.port}`, identity: "hyperty://local/user", WebSocket, strictLists: false });
+    this.syncer ??= clientAt(`ws://127.0.0.1:${this.#gate.port}`);
   }
 
   /** Kills the process. A client that stays open resends what the peer turns out to lack. */
   async stop({ keepsClient = false } = {}) {
     if (!keepsClient) {
-      await this.syncer?.close();
+      // The ledger knows which edits are unacknowledged.
+      await this.syncer?.close().catch(() => {});
       this.syncer = this.object = null;
     }
     const running = this.#process;
@@ -144,4 +145,11 @@ export function unlessRefused(request) {
   return request.catch((error) => {
     if (![403, 404].includes(error.code)) throw error;
   });
+}
+
+/** The ledger reads the rejected edits from their objects, so they must not fail a flush. */
+export function clientAt(url) {
+  const syncer = new Syncer({ url, identity: "hyperty://local/user", WebSocket, strictLists: false });
+  syncer.on("rejected", () => {});
+  return syncer;
 }

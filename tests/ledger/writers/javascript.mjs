@@ -35,6 +35,7 @@ export class JavaScriptWriter {
 
   constructor(name, hub, disk) {
     Object.assign(this, { name, hub, disk, link: new Link(hub, userOf(name)) });
+    if (hub.secrets) this.only = ["", "vault:"];
   }
 
   /** Loads the page. The promise needs the network unless the object is stored. A blocked tab goes on first, unless `isBlocked`. */
@@ -86,8 +87,9 @@ export class JavaScriptWriter {
   }
 
   async select(only) {
-    this.only = only;
-    this.#syncer.subscribe(this.hub.room, { only }).catch(() => {}); // the page may end first
+    // A whole stored copy stays whole.
+    this.only &&= only;
+    this.#syncer.subscribe(this.hub.room, { only: this.only }).catch(() => {}); // the page may end first
     await turn();
   }
 

@@ -102,6 +102,12 @@ class Session:
             case "tree read":
                 nodes = call("tree_children", board, path, None)
                 return [read(board, [*path, node, "value"]) for node in nodes]
+            case "all reports":
+                return [code_of(one["why"]) for one in call("rejected", self.syncer)]
+            case "open":
+                options = {name: one for name, one in value.items() if name != "initial"}
+                self.handles.new("open", self.syncer, url, value["initial"], options, None)
+                self.subscribe(url)
             case "subscribe":
                 self.subscribe(url)
             case "catch up":

@@ -165,6 +165,15 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
   return options;
 }
 
+syncline::CreateOptions creation_of(const Value& given) {
+  syncline::CreateOptions options;
+  if (const Value* const access = given.find("access")) options.access = *access;
+  if (const Value* const members = given.find("members"))
+    for (const auto& [identity, role] : members->members())
+      options.members.push_back({identity, role.string()});
+  return options;
+}
+
 /// One syncer, from "start" to "stop".
 class Session {
  public:
@@ -180,11 +189,13 @@ class Session {
     if (op == "warnings") return warnings_.all();
     if (op == "execute") return syncer_.execute(url, value[0].string(), value[1]).get();
     if (op == "objects") return syncer_.objects().get();
-    if (op == "reports") return reports(url);
+    if (op == "reports" || op == "all reports") return reports(url);
     if (kReads.contains(op)) return kReads.at(op)(node(request));
 
     if (op == "create") {
       keep(url, syncer_.create(url, value["initial"], {.access = value["access"]}).get());
+    } else if (op == "open") {
+      keep(url, syncer_.open(url, value["initial"], creation_of(value)).get());
     } else if (op == "subscribe") {
       keep(url, syncer_.subscribe(url).get());
     } else if (op == "set access") {

@@ -121,6 +121,8 @@ class Session {
       case "execute": return syncer.execute(url, ...value);
       case "reports": return object.rejected.map(({ error }) => codeOf(error));
       case "create": return this.#keep(url, await syncer.create(url, value.initial, { access: value.access }));
+      case "all reports": return (await syncer.rejected()).map(({ error }) => codeOf(error));
+      case "open": return this.#keep(url, await syncer.open(url, value));
       case "subscribe": return this.#keep(url, await syncer.subscribe(url));
       case "set access": return syncer.setAccess(url, value);
       case "set schema": return syncer.setSchema(url, value.schema, { operations: value.operations });

@@ -146,6 +146,10 @@ class Session:
                 return READS[op](Target(self.boards[url], path, value))
             case "create":
                 self.keep(url, self.syncer.create(url, **value))
+            case "all reports":
+                return [code_of(edit.why) for edit in self.syncer.rejected()]
+            case "open":
+                self.keep(url, self.syncer.open(url, **value))
             case "subscribe":
                 self.keep(url, self.syncer.subscribe(url))
             case "set access":

@@ -64,7 +64,7 @@ async function expectNoOffer(site) {
   assert.deepEqual([owner, offered], [identity("ann"), null]);
 }
 
-const interruptAt = (site, { backup }, isLast) => interrupt(site.hub, tokenOf("operator"), ["restore", backup, "--only", "board", "--replace"], isLast);
+const interruptAt = (site, { backup }, isLast) => interrupt(site.hub, tokenOf("operator"), ["restore", backup, "--only", "board", "--replace", "--rights"], isLast);
 const isCommit = ({ op }) => op === "restore_commit";
 const isLargePart = ({ arguments: { key }, bytes }) => key?.startsWith("~files") && bytes.length > PART && !Buffer.from(bytes).includes(IN_FILE);
 
@@ -75,7 +75,7 @@ const overLiveObject = (compactions) => async (site) => {
   const newer = await site.ann("POST", "board/files", Buffer.from("newer"));
   const [spoiled, { epoch }] = [await site.stateOf("board"), await site.ann("GET", "board")];
   await site.fails(["restore", saved.backup, "--only", "board"], 1, /local\/board: .*--replace/);
-  assert.match(await site.ok("restore", saved.backup, "--only", "board", "--replace", "--dry-run"), /board: would be replaced/);
+  assert.match(await site.ok("restore", saved.backup, "--only", "board", "--replace", "--rights", "--dry-run"), /board: would be replaced/);
   assert.deepEqual(await site.stateOf("board"), spoiled);
 
   assert.match(await site.replace(saved.backup), /board: replaced, with the backup's access, members, kicked, schema\n[^]*2 replaced/);

@@ -141,7 +141,7 @@ export class Site {
   }
 
   replace(backup, room = "board") {
-    return this.ok("restore", backup, "--only", room, "--replace");
+    return this.ok("restore", backup, "--only", room, "--replace", "--rights");
   }
 
   create(url, data = {}, more = {}) {
