@@ -332,7 +332,7 @@ paths:
       parameters:
         - name: access
           in: query
-          description: The preset of a new object
+          description: The preset of a new object. The default is `members` with tokens, and otherwise `owner`.
           schema: {$ref: "#/components/schemas/Preset"}
       requestBody:
         required: true
