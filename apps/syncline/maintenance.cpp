@@ -25,7 +25,7 @@
 #include "stored/history/check.hpp"
 #include "stored/object_state.hpp"
 #include "stored/read_head.hpp"
-#include "sync/local/record_table.hpp"
+#include "sync/offline/record_table.hpp"
 #include "sync/queue/kept.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"

@@ -1,55 +1,18 @@
 syncline_layer(sync SOURCES
-  recovery/conflict_resolver.cpp
-  queue/confirmed_state.cpp
-  queue/delayed_storage.cpp
-  queue/journal.cpp
-  queue/kept.cpp
+  absent_parts.cpp
   closed_copies.cpp
   copy_index.cpp
   flushes.cpp
-  hub_page.cpp
   link.cpp
-  local/attachments.cpp
-  local/list_keeper.cpp
-  local/list_overlay.cpp
-  local/local_copies.cpp
-  local/local_list.cpp
-  local/local_work.cpp
-  local/projection.cpp
-  local/record_table.cpp
-  local/request_store.cpp
-  local/stored_lists.cpp
-  local/stored_requests.cpp
   losses.cpp
-  queue/outbox.cpp
-  queue/pending_edits.cpp
-  rejected_entries.cpp
   pending_creation.cpp
-  recovery/absent_units.cpp
-  recovery/document_pair.cpp
-  recovery/edit_checks.cpp
-  recovery/edit_parts.cpp
-  recovery/lost_writes.cpp
-  recovery/rival_merges.cpp
-  recovery/foreseen_denials.cpp
-  recovery/foreseen_violations.cpp
-  recovery/joint_report.cpp
-  recovery/overruled_edits.cpp
-  recovery/overtaken_groups.cpp
-  recovery/overtaken_moves.cpp
-  recovery/overtaken_removals.cpp
-  recovery/overtaken_writes.cpp
-  recovery/rebase.cpp recovery/unseen_parts.cpp
-  recovery/rebuild_cause.cpp
-  recovery/recovery.cpp
-  recovery/undone_edits.cpp
-  recovery/rejected_amounts.cpp
-  recovery/rejected_edits.cpp recovery/rejection_groups.cpp
+  rejected_entries.cpp
   replica.cpp
   replica_lifecycle.cpp
   replica_store.cpp
   requests.cpp
   status_watch.cpp
+  strict_operations.cpp
   syncer.cpp
   syncer_kept.cpp
   syncer_local.cpp
@@ -59,10 +22,51 @@ syncline_layer(sync SOURCES
   talk.cpp
   talks.cpp
   token_subject.cpp
-  transfer_window.cpp
-  transfers.cpp
   value_updates.cpp
-  strict_operations.cpp
-  watched_list.cpp watched_lists.cpp list_messages.cpp
   write_rights.cpp
-  absent_parts.cpp)
+  files/transfer_window.cpp
+  files/transfers.cpp
+  lists/hub_page.cpp
+  lists/list_keeper.cpp
+  lists/list_messages.cpp
+  lists/list_overlay.cpp
+  lists/local_copies.cpp
+  lists/local_list.cpp
+  lists/projection.cpp
+  lists/stored_lists.cpp
+  lists/watched_list.cpp
+  lists/watched_lists.cpp
+  offline/attachments.cpp
+  offline/local_work.cpp
+  offline/record_table.cpp
+  offline/request_store.cpp
+  offline/stored_requests.cpp
+  queue/confirmed_state.cpp
+  queue/delayed_storage.cpp
+  queue/journal.cpp
+  queue/kept.cpp
+  queue/outbox.cpp
+  queue/pending_edits.cpp
+  recovery/absent_units.cpp
+  recovery/conflict_resolver.cpp
+  recovery/document_pair.cpp
+  recovery/edit_checks.cpp
+  recovery/edit_parts.cpp
+  recovery/foreseen_denials.cpp
+  recovery/foreseen_violations.cpp
+  recovery/joint_report.cpp
+  recovery/lost_writes.cpp
+  recovery/overruled_edits.cpp
+  recovery/overtaken_groups.cpp
+  recovery/overtaken_moves.cpp
+  recovery/overtaken_removals.cpp
+  recovery/overtaken_writes.cpp
+  recovery/rebase.cpp
+  recovery/rebuild_cause.cpp
+  recovery/recovery.cpp
+  recovery/rejected_amounts.cpp
+  recovery/rejected_edits.cpp
+  recovery/rejection_groups.cpp
+  recovery/rival_merges.cpp
+  recovery/undone_edits.cpp
+  recovery/unseen_parts.cpp)

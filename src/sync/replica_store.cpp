@@ -8,7 +8,7 @@
 #include "encoding/lib0.hpp"
 #include "storage/contents.hpp"
 #include "sync/damaged_copy.hpp"
-#include "sync/local/record_table.hpp"
+#include "sync/offline/record_table.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {

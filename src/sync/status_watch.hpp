@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/callback_scope.hpp"
-#include "sync/local/stored_requests.hpp"
+#include "sync/offline/stored_requests.hpp"
 #include "sync/rejected_entries.hpp"
 #include "sync/replica.hpp"
 #include "syncline/sync_status.hpp"

@@ -20,7 +20,7 @@
 #include "sync/closed_copies.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
-#include "sync/local/local_work.hpp"
+#include "sync/offline/local_work.hpp"
 #include "sync/losses.hpp"
 #include "sync/rejected_entries.hpp"
 #include "sync/replica.hpp"
@@ -28,8 +28,8 @@
 #include "sync/requests.hpp"
 #include "sync/status_watch.hpp"
 #include "sync/talks.hpp"
-#include "sync/transfers.hpp"
-#include "sync/watched_lists.hpp"
+#include "sync/files/transfers.hpp"
+#include "sync/lists/watched_lists.hpp"
 
 namespace syncline::sync {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sync/transfers.hpp"
+#include "sync/files/transfers.hpp"
 
 namespace syncline {
 

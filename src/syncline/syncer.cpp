@@ -20,7 +20,7 @@
 #include "syncline/closing.hpp"
 #include "syncline/create_request.hpp"
 #include "syncline/edition.hpp"
-#include "syncline/encrypted_storage.hpp"
+#include "syncline/encryption/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
 #include "syncline/secret_file.hpp"
 #include "syncline/syncer_impl.hpp"

@@ -1,5 +1,5 @@
 // The format of encrypted data files, against changes that a checksum would not show.
-#include "syncline/data_cipher.hpp"
+#include "syncline/encryption/data_cipher.hpp"
 
 #include <gtest/gtest.h>
 

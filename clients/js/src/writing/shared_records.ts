@@ -1,5 +1,5 @@
 // Keeps undo from removing a record that is not this user's alone, once another user has written in it.
-// src/syncline/shared_records.hpp does the same.
+// src/syncline/undo/shared_records.hpp does the same.
 import * as Y from "yjs";
 import { itemsIn } from "../document/insertions.js";
 import { hasTrait } from "../document/traits.js";
