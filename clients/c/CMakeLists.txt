@@ -1,5 +1,5 @@
 # libsyncline-c, which implements include/syncline.h. It links the layers' archives, so nothing is compiled twice.
-add_library(syncline_c SHARED arguments.cpp handles.cpp messages.cpp objects.cpp requests.cpp results.cpp syncer.cpp)
+add_library(syncline_c SHARED arguments.cpp handles.cpp messages.cpp objects.cpp requests.cpp results.cpp syncer.cpp write_back.cpp)
 add_library(syncline::c ALIAS syncline_c)
 target_include_directories(syncline_c PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
 target_link_libraries(syncline_c PRIVATE $<BUILD_INTERFACE:syncline_flags> $<BUILD_INTERFACE:syncline_syncline>)

@@ -5,6 +5,7 @@
 #include "syncline/counter.hpp"
 #include "syncline/notices.hpp"
 #include "syncline/tree.hpp"
+#include "write_back.hpp"
 
 using namespace syncline;
 using namespace syncline::c;
@@ -59,7 +60,8 @@ int syncline_counter_value(syncline_object* object, const char* pointer, char** 
 int syncline_set(syncline_object* object, const char* pointer, const char* json, char** out) {
   return guarded(out, [&] {
     const Node node = node_at(object, pointer);
-    const Value value = form_of(object).read(json);
+    Value value = form_of(object).read(json);
+    if (!form_of(object).is_exact) restore_kinds(value, node);
     if (!form_of(object).is_exact && (value.is_object() || value.is_array()))
       return assign_json(node, value);
     node = value;

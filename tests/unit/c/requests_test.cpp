@@ -188,6 +188,32 @@ TEST_F(CApi, AWriteBackInPlainJsonLeavesUntouchedValuesAlone) {
   EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
 }
 
+TEST_F(CApi, AWriteBackKeepsTheKindsOfValuesThatHaveMovedOrChanged) {
+  start_bob({{"exact_values", true}});
+  Json exact = R"({"key": {"$bytes": "AAH/"}, "big": {"$bigint": "1152921504606846977"}, "rows": [
+      {"by": {"$bytes": "AQ=="}}, {"of": {"$bytes": "AgM="}, "n": {"$bigint": "2305843009213693955"}}]})"_json;
+  const auto write_as_bob = [&](const char* pointer, const char* json) {
+    ok(syncline_set, copy, pointer, json);
+    ok(syncline_flush, bob, nullptr);
+    asks(0, ann, board, "catch_up");
+  };
+  write_as_bob("/settings", exact.dump().c_str());
+  Json plain = ok(syncline_get, board, "/settings");
+  write_as_bob("/settings/key", R"({"$bytes": "BA=="})");
+
+  plain["rows"][1]["n"] = plain["rows"][1]["n"].get<double>();
+  for (Json* const settings : {&plain, &exact}) {
+    (*settings)["rows"].erase(0);
+    (*settings)["rows"][0]["x"] = 1;
+    (*settings)["votes"] = {{"0", 9}};
+  }
+  ok(syncline_set, board, "/settings", plain.dump().c_str());
+  ok(syncline_set, board, "/settings/big", "1.152921504606847e+18");
+  ok(syncline_flush, ann, nullptr);
+  asks(0, bob, copy, "catch_up");
+  EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
+}
+
 TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
   syncline_undo_history* history = nullptr;
   ok(syncline_undo_new, board, "", nullptr, &history);
