@@ -14,7 +14,7 @@ from typing import Any
 
 from . import _native, _process
 from ._conflicts import ConflictHook
-from ._dispatch import Dispatcher, Subscription, report_log_records
+from ._dispatch import Dispatcher, Subscription, log, report_log_records
 from ._errors import Error, MalformedError, TimedOutError, error_or_none
 from ._peers import PeerOptions
 from ._records import ConnectionStatus, SyncStatus
