@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/check.hpp"
+#include "base/url_text.hpp"
 #include "transport/handshake.hpp"
 
 namespace {

@@ -4,6 +4,8 @@
 
 #include "access/claims.hpp"
 #include "adapters/os/system.hpp"
+#include "base/ascii.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "forms.hpp"
 #include "syncline/edition.hpp"
@@ -17,16 +19,14 @@ std::string user_identity() {
   std::string user = environment("USER", "");
   if (user.empty()) user = adapters::os::user_name();
   if (user.empty()) user = "user";
-  return "hyperty://local/" + bus::percent_encode(user);
+  return "hyperty://local/" + percent_encode(user);
 }
 
 /// `SYNCLINE_TOKEN=$(cat FILE)` keeps the file's BOM and carriage return; the shell drops the zero
 /// bytes of UTF-16. None of these bytes can start or end a token.
 std::string token_from_environment() {
   constexpr std::string_view kPadding = " \t\r\n\xef\xbb\xbf\xfe\xff";
-  std::string token = environment("SYNCLINE_TOKEN", "");
-  token.erase(token.find_last_not_of(kPadding) + 1);
-  return token.erase(0, token.find_first_not_of(kPadding));
+  return std::string(trim(environment("SYNCLINE_TOKEN", ""), kPadding));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "base/duration_text.hpp"
+#include "base/hex.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "editors/document.hpp"
@@ -179,15 +180,12 @@ Bytes data_key_of(const std::string& path) {
   const Result<std::string> text = encoding::decode_text(text_of(key));
   std::string digits = text.ok() ? *text : "";
   std::erase_if(digits, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-  if (digits.size() != 2 * kKeyBytes ||
-      digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos)
+  const std::optional<Bytes> decoded = decode_hex(digits, kKeyBytes);
+  if (!decoded)
     throw Usage{path +
                 ": invalid data key: expected 32 bytes, or 64 hexadecimal digits as from `openssl "
                 "rand -hex 32`"};
-  key.clear();
-  for (std::size_t at = 0; at < digits.size(); at += 2)
-    key.push_back(static_cast<std::uint8_t>(std::stoi(digits.substr(at, 2), nullptr, 16)));
-  return key;
+  return *decoded;
 }
 
 Value schema_of(const std::string& path) {

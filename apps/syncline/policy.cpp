@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "access/check.hpp"
+#include "base/iso_time.hpp"
 #include "commands.hpp"
 #include "content/stored_kind.hpp"
 #include "encoding/json.hpp"
@@ -33,25 +34,12 @@ std::int64_t moment(const std::string& text) {
   using namespace std::chrono;
   if (text.empty())
     return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
-  int year = 0;
-  unsigned month = 0;
-  unsigned day = 0;
-  int hour = 0;
-  int minute = 0;
-  int end = 0;
-  const int read =
-      std::sscanf(text.c_str(), "%4d-%2u-%2uT%2d:%2d%n", &year, &month, &day, &hour, &minute, &end);
-  std::string_view rest = std::string_view(text).substr(static_cast<std::size_t>(end));
-  int second = 0;
-  if (std::sscanf(rest.data(), ":%2d%n", &second, &end) == 1)
-    rest.remove_prefix(static_cast<std::size_t>(end));
-  const year_month_day date{std::chrono::year(year), std::chrono::month(month),
-                            std::chrono::day(day)};
-  if (read != 5 || !date.ok() || hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 ||
-      second > 59 || (!rest.empty() && rest != "Z"))
+  const std::optional<std::int64_t> time = parse_iso_time(text);
+  const std::size_t of_day = text.find('T');
+  if (!time || of_day == std::string::npos ||
+      text.find_first_of("+- ", of_day) != std::string::npos)
     throw Usage{"invalid --at \"" + text + "\": expected a UTC time such as 2026-11-23T06:00Z"};
-  return (sys_days(date).time_since_epoch() / milliseconds(1)) +
-         milliseconds(hours(hour) + minutes(minute) + seconds(second)).count();
+  return *time;
 }
 
 access::Place place_of(const PolicyCheck& arguments) {

@@ -1,9 +1,9 @@
 #include "arguments.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::c {
@@ -22,12 +22,9 @@ Value parsed(const char* json, const char* name) {
 }
 
 Value::Binary key_from_hex(std::string_view digits, const char* name) {
-  if (digits.size() != 64 || digits.find_first_not_of("0123456789abcdefABCDEF") != digits.npos)
-    throw_invalid(name, "expected 64 hexadecimal digits");
-  Value::Binary key(digits.size() / 2);
-  for (std::size_t i = 0; i < key.size(); ++i)
-    std::from_chars(digits.data() + 2 * i, digits.data() + 2 * i + 2, key[i], 16);
-  return key;
+  const std::optional<Bytes> key = decode_hex(digits, 32);
+  if (!key) throw_invalid(name, "expected 64 hexadecimal digits");
+  return *key;
 }
 
 Options::Options(const char* json)

@@ -11,6 +11,7 @@
 #include "access/tuning.hpp"
 #include "base/ascii.hpp"
 #include "base/glob.hpp"
+#include "base/iso_time.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::access {
@@ -83,17 +84,7 @@ std::optional<std::string> weekday_digit(const Value& value) {
 
 /// Also whether there is such a day: 2026-02-30 is none.
 bool is_date(std::string_view text) {
-  if (!is_pattern(text, "0000-00-00")) return false;
-  const auto number = [&](std::size_t at, std::size_t size) {
-    unsigned value = 0;
-    for (const char digit : text.substr(at, size))
-      value = value * 10 + static_cast<unsigned>(digit - '0');
-    return value;
-  };
-  return std::chrono::year_month_day(std::chrono::year(static_cast<int>(number(0, 4))),
-                                     std::chrono::month(number(5, 2)),
-                                     std::chrono::day(number(8, 2)))
-      .ok();
+  return is_pattern(text, "0000-00-00") && parse_iso_time(text);
 }
 
 /// Only two strings, or two numbers, have an order.

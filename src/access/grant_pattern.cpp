@@ -6,6 +6,7 @@
 
 #include "access/claims.hpp"
 #include "access/tuning.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 
 namespace syncline::access {
@@ -34,7 +35,7 @@ std::vector<std::string> segments_in(const Value* claim) {
     const std::optional<std::string> text = text_of_claim(value);
     // Object URLs do not tell "%2F" from "/".
     if (text && !text->empty() && text->find('/') == std::string::npos)
-      segments.push_back(bus::percent_encode(*text));
+      segments.push_back(percent_encode(*text));
   };
   if (claim == nullptr) return segments;
   if (!claim->is_array()) {

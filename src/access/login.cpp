@@ -6,6 +6,7 @@
 #include "access/claims.hpp"
 #include "base/ascii.hpp"
 #include "base/glob.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/fields.hpp"
@@ -81,7 +82,7 @@ Result<std::string> subject_identity(std::string_view domain, std::string_view s
   if (subject.empty()) return Error(Code::kUnauthenticated, "the token has no subject (\"sub\")");
   const std::string prefix = "hyperty://" + std::string(domain) + "/";
   // Both encodings are reversible, and only the second can start with the marker.
-  Result<std::string> identity = bus::identity_url(prefix + bus::percent_encode(subject));
+  Result<std::string> identity = bus::identity_url(prefix + percent_encode(subject));
   if (!identity.ok() || is_anonymous(*identity) || subject.starts_with(kEscapedSubject))
     identity = bus::identity_url(prefix + std::string(kEscapedSubject) +
                                  encoding::to_base64url(view_of(subject)));

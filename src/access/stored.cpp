@@ -58,7 +58,6 @@ Stored::Kind Stored::kind() const {
 Stored Stored::inner(const Value& part) const {
   Stored value = *this;
   value.plain_ = std::shared_ptr<const Value>(plain_, &part);
-  value.is_inner_ = true;
   return value;
 }
 

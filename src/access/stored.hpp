@@ -37,8 +37,6 @@ class Stored {
   bool is_type() const { return doc_ != nullptr && !plain_; }
   /// Null for a value that is in no document.
   const crdt::Doc* doc() const { return doc_; }
-  /// Whether it lies inside a plain value, and so has no item of its own.
-  bool is_inner() const { return is_inner_; }
   /// The item that holds it, or the plain value around it.
   const std::optional<crdt::ID>& item() const { return item_; }
 
@@ -61,7 +59,6 @@ class Stored {
   crdt::TypeView type_;
   std::shared_ptr<const Value> plain_;
   std::optional<crdt::ID> item_;
-  bool is_inner_ = false;
 };
 
 }  // namespace syncline::access

@@ -16,4 +16,9 @@ inline std::string to_lower(std::string_view text) {
   return out;
 }
 
+inline std::string_view trim(std::string_view text, std::string_view padding = " \t") {
+  text = text.substr(0, text.find_last_not_of(padding) + 1);
+  return text.empty() ? text : text.substr(text.find_first_not_of(padding));
+}
+
 }  // namespace syncline

@@ -1,6 +1,7 @@
 // Bytes as values, views and shared buffers.
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -24,6 +25,11 @@ inline ByteView view_of(std::string_view text) {
 /// The same bytes seen as text (no check that it is UTF-8).
 inline std::string_view text_of(ByteView bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+/// Whether a byte of UTF-8 is not the first of its character.
+constexpr bool continues_character(std::integral auto byte) {
+  return (static_cast<std::uint8_t>(byte) & 0xc0) == 0x80;
 }
 
 }  // namespace syncline

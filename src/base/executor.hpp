@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/bytes.hpp"
 #include "syncline/handle.hpp"
 
 namespace syncline {
@@ -29,6 +30,15 @@ class Random {
  public:
   virtual ~Random() = default;
   virtual std::uint64_t next() = 0;
+
+  Bytes bytes(std::size_t count) {
+    Bytes drawn;
+    for (std::uint64_t word = 0; drawn.size() < count; word >>= 8) {
+      if (drawn.size() % 8 == 0) word = next();
+      drawn.push_back(static_cast<std::uint8_t>(word));
+    }
+    return drawn;
+  }
 };
 
 /// Runs tasks one at a time, in order of posting. What is confined to an executor is touched only

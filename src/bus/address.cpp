@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/ascii.hpp"
+#include "base/url_text.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -13,15 +14,6 @@ namespace {
 
 constexpr bool is_alpha(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_unreserved(char c) {
-  return is_alpha(c) || is_digit(c) || c == '-' || c == '.' || c == '_' || c == '~';
-}
-
-int hex_digit(char c) {
-  if (is_digit(c)) return c - '0';
-  const char lower = to_lower(c);
-  return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
 
 /// The scheme where `text` starts with `SCHEME://`.
 std::optional<std::string_view> scheme_of(std::string_view text) {
@@ -174,56 +166,17 @@ Result<std::string> named_object(std::string_view text) {
                                      " for the Yjs room of that name");
 }
 
-std::string decode_room_name(std::string_view path) {
-  std::string name;
-  for (std::size_t i = 0; i < path.size(); ++i) {
-    const bool encodes = path[i] == '%' && i + 2 < path.size() && hex_digit(path[i + 1]) >= 0 &&
-                         hex_digit(path[i + 2]) >= 0;
-    name +=
-        encodes ? static_cast<char>(hex_digit(path[i + 1]) * 16 + hex_digit(path[i + 2])) : path[i];
-    if (encodes) i += 2;
-  }
-  return name;
-}
+std::string decode_room_name(std::string_view path) { return decode_percents(path).text; }
 
 Result<std::string> percent_decode(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    const int high = i + 1 < text.size() ? hex_digit(text[i + 1]) : -1;
-    const int low = i + 2 < text.size() ? hex_digit(text[i + 2]) : -1;
-    if (high < 0 || low < 0)
-      return Error(
-          Code::kMalformed,
-          "invalid percent-encoding in " + quoted(text) +
-              ": expected two hexadecimal digits after \"%\"; write a literal \"%\" as %25");
-    out += static_cast<char>(high * 16 + low);
-    i += 2;
-  }
-  if (!encoding::is_utf8(out))
+  PercentDecoded decoded = decode_percents(text);
+  if (decoded.invalid_at)
+    return Error(Code::kMalformed,
+                 "invalid percent-encoding in " + quoted(text) +
+                     ": expected two hexadecimal digits after \"%\"; write a literal \"%\" as %25");
+  if (!encoding::is_utf8(decoded.text))
     return Error(Code::kMalformed, quoted(text) + " does not decode to valid UTF-8");
-  return out;
-}
-
-std::string percent_encode(std::string_view text) {
-  constexpr char kDigits[] = "0123456789ABCDEF";
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    if (is_unreserved(c) || c == '/') {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += '%';
-    out += kDigits[byte >> 4];
-    out += kDigits[byte & 15];
-  }
-  return out;
+  return std::move(decoded.text);
 }
 
 }  // namespace syncline::bus

@@ -59,7 +59,4 @@ Result<std::string> percent_decode(std::string_view text);
 /// without two hexadecimal digits stands for itself.
 std::string decode_room_name(std::string_view path);
 
-/// Every byte but unreserved characters and "/" as "%XX".
-std::string percent_encode(std::string_view text);
-
 }  // namespace syncline::bus

@@ -1,5 +1,7 @@
 #include "bus/file_proof.hpp"
 
+#include "base/hex.hpp"
+
 namespace syncline::bus {
 
 void FileDigest::add(ByteView part) {
@@ -9,12 +11,8 @@ void FileDigest::add(ByteView part) {
 }
 
 std::string attached_file_id(Sha256 sha256, ByteView proof, std::string_view type) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   const Bytes hash = sha256(view_of(std::string(text_of(proof)).append(type)));
-  std::string id;
-  for (const std::size_t byte : ByteView(hash).first(hash.size() / 2))
-    id += {kDigits[byte / 16], kDigits[byte % 16]};
-  return id;
+  return encode_hex(ByteView(hash).first(hash.size() / 2));
 }
 
 }  // namespace syncline::bus

@@ -2,13 +2,15 @@
 
 #include <algorithm>
 
+#include "base/fnv.hpp"
+
 namespace syncline::bus {
 namespace {
 
 /// FNV-1a, with a shift that lets the high bits reach the low ones.
 std::uint64_t hash_bytes(ByteView bytes, std::uint64_t hash) {
   for (const std::uint8_t byte : bytes) {
-    hash = (hash ^ byte) * 0x100000001b3;
+    hash = (hash ^ byte) * kFnvPrime;
     hash ^= hash >> 32;
   }
   return hash;
@@ -17,7 +19,7 @@ std::uint64_t hash_bytes(ByteView bytes, std::uint64_t hash) {
 }  // namespace
 
 EntryHash entry_hash(std::string_view url, ByteView about) {
-  const std::uint64_t of_url = hash_bytes(view_of(url), 0xcbf29ce484222325);
+  const std::uint64_t of_url = hash_bytes(view_of(url), kFnvBasis);
   const std::uint64_t of_all = hash_bytes(about, of_url);
   EntryHash hash{static_cast<std::uint8_t>(of_url)};
   for (std::size_t i = 1; i < hash.size(); ++i)

@@ -6,12 +6,12 @@
 
 #include <algorithm>
 
+#include "base/bytes.hpp"
+#include "base/fnv.hpp"
 #include "content/sequence_match.hpp"
 
 namespace syncline::content {
 namespace {
-
-bool continues_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
 
 bool is_word_byte(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
@@ -19,7 +19,7 @@ bool is_word_byte(char c) {
 
 /// The bytes of the run of ASCII letters and digits, or of the one character, that starts `text`.
 std::size_t word_bytes(std::string_view text) {
-  const auto goes_on = is_word_byte(text[0]) ? is_word_byte : continues_character;
+  const auto goes_on = is_word_byte(text[0]) ? is_word_byte : continues_character<char>;
   std::size_t end = 1;
   while (end < text.size() && goes_on(text[end])) ++end;
   return end;
@@ -49,7 +49,7 @@ Tokens tokenize(const FlatSequence& flat, std::size_t begin, std::size_t end, To
   while (begin < end) {
     const std::string_view rest = flat.bytes().substr(begin, end - begin);
     const std::string_view token = rest.substr(0, next(rest));
-    std::uint64_t hash = hash_text(token);
+    std::uint64_t hash = fnv1a_64(token);
     for (std::size_t i = 0; i < token.size(); ++i)
       if (token[i] == FlatSequence::kChild)
         hash = combine_hashes(hash, flat.child_at(begin + i).hash);
@@ -61,7 +61,7 @@ Tokens tokenize(const FlatSequence& flat, std::size_t begin, std::size_t end, To
 
 /// A hash that is equal for types that can become each other.
 std::uint64_t hash_kind(const ContentNode& type) {
-  std::uint64_t hash = combine_hashes(hash_text(type.text), static_cast<std::uint64_t>(type.type));
+  std::uint64_t hash = combine_hashes(fnv1a_64(type.text), static_cast<std::uint64_t>(type.type));
   for (const std::string_view member : kKindMembers)
     if (const Value* const kind = type.plain_entry(member))
       hash = combine_hashes(hash, hash_value(*kind));
@@ -96,11 +96,11 @@ void add_features(const ContentNode& node, std::size_t owner, WithAttributes att
   if (node.kind == ContentNode::Kind::kCharacters) {
     for (std::string_view rest = node.text; !rest.empty();) {
       const std::string_view word = rest.substr(0, word_bytes(rest));
-      if (word.size() > 1 || is_word_byte(word[0])) features.add(owner, 1, hash_text(word));
+      if (word.size() > 1 || is_word_byte(word[0])) features.add(owner, 1, fnv1a_64(word));
       rest.remove_prefix(word.size());
     }
   } else if (node.kind != ContentNode::Kind::kType) {
-    features.add(owner, 1, combine_hashes(hash_text(node.key), node.hash));
+    features.add(owner, 1, combine_hashes(fnv1a_64(node.key), node.hash));
   }
   // The order of entries differs between documents.
   std::vector<const ContentNode*> entries;

@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "base/bytes.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/format_cursor.hpp"
 #include "encoding/any_count.hpp"
@@ -130,7 +131,7 @@ Size size_of_text(std::string_view text) {
   bool in_word = false;
   for (const char c : text) {
     const bool is_word = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    const bool goes_on = is_word ? in_word : (static_cast<unsigned char>(c) & 0xc0) == 0x80;
+    const bool goes_on = is_word ? in_word : continues_character(c);
     if (!goes_on) ++size.words;
     in_word = is_word;
   }

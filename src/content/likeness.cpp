@@ -5,6 +5,7 @@
 #include <cmath>
 #include <map>
 
+#include "base/fnv.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::content {
@@ -19,7 +20,7 @@ struct ShownFormat {
     name = mark_type(name);
     if (value->is_bool() && value->boolean()) value = &kNoAttributes;
   }
-  std::uint64_t hash() const { return combine_hashes(hash_text(name), hash_value(*value)); }
+  std::uint64_t hash() const { return combine_hashes(fnv1a_64(name), hash_value(*value)); }
 
   std::string_view name;
   const Value* value;
@@ -106,36 +107,25 @@ std::string_view mark_type(std::string_view format_name) {
   return hashed ? format_name.substr(0, format_name.size() - kSuffixBytes) : format_name;
 }
 
-// FNV-1a. Unlike std::hash, it gives the same edits on every platform.
-std::uint64_t hash_text(std::string_view text) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  return hash;
-}
-
-// The finalizer of SplitMix64.
 std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second) {
-  std::uint64_t hash = (first + 1) * 0x9e3779b97f4a7c15 + second;
-  hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9;
-  hash = (hash ^ (hash >> 27)) * 0x94d049bb133111eb;
-  return hash ^ (hash >> 31);
+  return mix_bits((first + 1) * 0x9e3779b97f4a7c15 + second);
 }
 
 std::uint64_t hash_value(const Value& value) {
   if (is_null_in_json(value)) return static_cast<std::uint64_t>(Value::Kind::kNull);
   auto hash = static_cast<std::uint64_t>(value.kind());
-  if (value.is_string()) return combine_hashes(hash, hash_text(value.string()));
+  if (value.is_string()) return combine_hashes(hash, fnv1a_64(value.string()));
   if (value.is_bool()) return combine_hashes(hash, value.boolean() ? 1 : 0);
   // Adding zero turns -0 into 0.
   if (value.is_number())
     return combine_hashes(hash, std::bit_cast<std::uint64_t>(value.number() + 0.0));
-  if (value.kind() == Value::Kind::kBinary) return hash_text(text_of(value.binary()));
+  if (value.kind() == Value::Kind::kBinary) return fnv1a_64(text_of(value.binary()));
   if (value.kind() == Value::Kind::kBigInt) return static_cast<std::uint64_t>(value.bigint().value);
   if (value.is_array())
     for (const Value& item : value.items()) hash = combine_hashes(hash, hash_value(item));
   if (value.is_object())
     for (const auto& [name, member] : value.members())
-      if (!member.is_undefined()) hash += combine_hashes(hash_text(name), hash_value(member));
+      if (!member.is_undefined()) hash += combine_hashes(fnv1a_64(name), hash_value(member));
   return hash;
 }
 
@@ -170,12 +160,12 @@ bool values_alike(const Value& a, const Value& b, Likeness likeness) {
 
 void prepare_comparison(ContentNode& node, Likeness likeness) {
   if (likeness == Likeness::kEditorTree) join_adjacent_texts(node.children);
-  std::uint64_t hash = combine_hashes(hash_text(node.text), static_cast<std::uint64_t>(node.type));
+  std::uint64_t hash = combine_hashes(fnv1a_64(node.text), static_cast<std::uint64_t>(node.type));
   if (node.kind != ContentNode::Kind::kSubdoc) hash = combine_hashes(hash, hash_value(node.value));
   for (ContentNode& entry : node.entries) {
     prepare_comparison(entry, likeness);
     if (entry.kind != ContentNode::Kind::kValue || !is_blank(entry.value, likeness))
-      hash += combine_hashes(hash_text(entry.key), entry.hash);
+      hash += combine_hashes(fnv1a_64(entry.key), entry.hash);
   }
   // Runs whose formats are alike, but not equal, must hash as one run.
   for (ContentNode& child : node.children) {

@@ -31,7 +31,6 @@ std::string_view mark_type(std::string_view format_name);
 /// Sets the hashes in `node`, and joins adjacent XML texts if `likeness` ignores their borders.
 void prepare_comparison(ContentNode& node, Likeness likeness);
 
-std::uint64_t hash_text(std::string_view text);
 std::uint64_t hash_value(const Value& value);
 std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second);
 

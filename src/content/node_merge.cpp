@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "base/bytes.hpp"
 #include "content/alignment.hpp"
 
 namespace syncline::content {
@@ -17,7 +18,7 @@ constexpr std::size_t kRemoved = static_cast<std::size_t>(-1);
 /// Letters and digits, and the two-byte characters, whose scripts put spaces between words.
 bool is_in_word(std::string_view text, std::size_t at) {
   const auto byte = [&] { return static_cast<unsigned char>(text[at]); };
-  if ((byte() & 0xc0) == 0x80 && at > 0) --at;
+  if (continues_character(byte()) && at > 0) --at;
   const int lower = byte() | 0x20;
   return (byte() & 0xe0) == 0xc0 || (byte() >= '0' && byte() <= '9') ||
          (lower >= 'a' && lower <= 'z');

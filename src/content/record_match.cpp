@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "base/fnv.hpp"
 #include "content/likeness.hpp"
 #include "content/sequence_match.hpp"
 #include "content/tuning.hpp"
@@ -28,7 +29,7 @@ template <typename Visit>
 void each_feature(const Value& value, std::uint64_t place, const Visit& visit) {
   if (value.is_object()) {
     for (const auto& [name, member] : value.members())
-      each_feature(member, combine_hashes(place, hash_text(name)), visit);
+      each_feature(member, combine_hashes(place, fnv1a_64(name)), visit);
   } else if (value.is_array()) {
     for (const Value& item : value.items()) each_feature(item, place, visit);
   } else if (value.is_string() ? !value.string().empty()
@@ -40,7 +41,7 @@ void each_feature(const Value& value, std::uint64_t place, const Visit& visit) {
 void add_scalars(const Value& value, std::uint64_t place, std::vector<std::uint64_t>& hashes) {
   if (value.is_object()) {
     for (const auto& [name, member] : value.members())
-      add_scalars(member, combine_hashes(place, hash_text(name)), hashes);
+      add_scalars(member, combine_hashes(place, fnv1a_64(name)), hashes);
   } else if (value.is_array()) {
     for (const Value& item : value.items()) add_scalars(item, place, hashes);
   } else {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/bytes.hpp"
 #include "content/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -25,7 +26,7 @@ std::size_t common_suffix(std::string_view a, std::string_view b) {
   while (length < most && a[a.size() - length - 1] == b[b.size() - length - 1]) ++length;
   // Equal bytes may begin inside a character that differs: back to the start of one.
   const auto continues = [&](std::size_t from_end) {
-    return (static_cast<unsigned char>(a[a.size() - from_end]) & 0xc0) == 0x80;
+    return continues_character(a[a.size() - from_end]);
   };
   while (length > 0 && continues(length)) --length;
   return length;

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "base/fnv.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "encoding/utf16.hpp"
@@ -21,12 +22,6 @@ std::string hashed_form(ID id) {
   return std::to_string(id.client) + ":" + std::to_string(id.clock);
 }
 
-std::uint32_t fnv1a_32(std::string_view bytes) {
-  std::uint32_t hash = 0x811c9dc5;
-  for (const char byte : bytes) hash = (hash ^ static_cast<std::uint8_t>(byte)) * 0x01000193;
-  return hash;
-}
-
 }  // namespace
 
 ClientId derived_client_id(SharedType& map, std::string_view key, TypeKind kind) {
@@ -37,7 +32,7 @@ ClientId derived_client_id(SharedType& map, std::string_view key, TypeKind kind)
   place += "\n" + std::to_string(encoding::utf16_length(first_characters(map, key, kind)));
   place += "\n" + (last == kNone ? "" : hashed_form(store.id_of(store[last].last())));
   place += "\n" + (parent.is_root() ? "/" + std::string(parent.name) : hashed_form(map.id()));
-  return fnv1a_32(place.append("\n").append(key));
+  return fnv1a(place.append("\n").append(key));
 }
 
 SharedType* create_derived(SharedType& map, std::string_view key, TypeKind kind) {

@@ -3,15 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/fnv.hpp"
+
 namespace syncline::crdt {
 namespace {
-
-/// FNV-1a, 32 bits.
-std::uint32_t hash_incarnation(std::string_view text) {
-  std::uint32_t hash = 0x811c9dc5;
-  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x01000193;
-  return hash;
-}
 
 /// Sorts `runs`, and joins those that continue each other on both sides.
 void join_runs(std::vector<IdMap::Run>& runs) {
@@ -33,7 +28,7 @@ void join_runs(std::vector<IdMap::Run>& runs) {
 }  // namespace
 
 std::uint32_t client_shift(std::string_view from_incarnation, std::string_view to_incarnation) {
-  return hash_incarnation(to_incarnation) - hash_incarnation(from_incarnation);
+  return fnv1a(to_incarnation) - fnv1a(from_incarnation);
 }
 
 IdMap::IdMap(StateVector clocks, Runs runs) : clocks_(std::move(clocks)), runs_(std::move(runs)) {

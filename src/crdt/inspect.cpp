@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/bytes.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/tuning.hpp"
 #include "crdt/wire.hpp"
@@ -311,7 +312,7 @@ std::vector<Clock> second_halves(const Doc& doc, ID id) {
   Clock clock = item.clock();
   for (const char byte : store.text(item)) {
     const auto first = static_cast<unsigned char>(byte);
-    if ((first & 0xc0) == 0x80) continue;
+    if (continues_character(first)) continue;
     ++clock;
     if (first >= 0xf0) halves.push_back(clock++);
   }

@@ -10,6 +10,7 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "base/fnv.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/formats.hpp"
 
@@ -167,10 +168,7 @@ void Engine::draw_client() {
   ClientId drawn = 0;
   do {
     seed += 0x9e3779b97f4a7c15;
-    std::uint64_t mixed = seed;
-    mixed = (mixed ^ (mixed >> 30)) * 0xbf58476d1ce4e5b9;
-    mixed = (mixed ^ (mixed >> 27)) * 0x94d049bb133111eb;
-    drawn = (mixed ^ (mixed >> 31)) & 0xffffffff;
+    drawn = mix_bits(seed) & 0xffffffff;
   } while (store.state(drawn) > 0);
   set_client(drawn);
 }

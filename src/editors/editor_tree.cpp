@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/fnv.hpp"
 #include "content/errors.hpp"
 #include "content/likeness.hpp"
 #include "encoding/base64.hpp"
@@ -25,7 +26,7 @@ std::vector<Mark> marks_of(const Value& formats) {
 /// The suffix that lets marks of one type overlap. The bindings remove it without checking it, so
 /// it need not be their SHA-256.
 std::string overlap_suffix(const Mark& mark) {
-  const std::uint64_t hash = content::hash_text(mark.second.to_json());
+  const std::uint64_t hash = fnv1a_64(mark.second.to_json());
   Bytes bytes;
   for (int shift = 0; shift < 48; shift += 8)
     bytes.push_back(static_cast<std::uint8_t>(hash >> shift));

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/bytes.hpp"
 #include "editors/standard_nodes.hpp"
 #include "encoding/utf16.hpp"
 
@@ -27,7 +28,7 @@ Neighbour classify(char32_t c) {
 
 char32_t last_code_point(std::string_view text) {
   std::size_t at = text.size() - 1;
-  while (at > 0 && (static_cast<unsigned char>(text[at]) & 0xc0) == 0x80) --at;
+  while (at > 0 && continues_character(text[at])) --at;
   return encoding::decode_at(text, at).value;
 }
 

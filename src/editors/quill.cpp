@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/fnv.hpp"
 #include "content/likeness.hpp"
 #include "editors/standard_nodes.hpp"
 
@@ -171,8 +172,7 @@ class QuillWriter {
   /// Only adjacent rows need different IDs.
   Value new_row_id(const EditorNode& row) const {
     return "row-" +
-           std::to_string(content::combine_hashes(content::hash_text(text_in(row)), lines_) %
-                          1'000'000'000);
+           std::to_string(content::combine_hashes(fnv1a_64(text_in(row)), lines_) % 1'000'000'000);
   }
 
   static Value line_formats(const EditorNode& block, const Place& place) {

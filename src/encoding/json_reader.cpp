@@ -8,6 +8,8 @@
 #include <set>
 #include <sstream>
 
+#include "base/bytes.hpp"
+#include "base/hex.hpp"
 #include "encoding/json.hpp"
 #include "encoding/lib0.hpp"
 #include "encoding/members.hpp"
@@ -21,13 +23,6 @@ namespace {
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_word_character(char c) {
   return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '-';
-}
-
-std::string hexadecimal_text(char32_t number, std::size_t digits_min) {
-  std::string out;
-  for (; number != 0 || out.size() < digits_min; number /= 16)
-    out.insert(out.begin(), "0123456789ABCDEF"[number % 16]);
-  return out;
 }
 
 /// Whether a JSON number that no double is near is too large, rather than too small, for one: where
@@ -360,7 +355,7 @@ class JsonReader {
       return fail(start + ", found " + std::string(rest.substr(0, found.bytes)) +
                   "; JSON strings use straight double quotes");
     if (found.value < ' ' || found.value > '~')
-      return fail(start + ", found the character U+" + hexadecimal_text(found.value, 4));
+      return fail(start + ", found the character U+" + hex_of_number(found.value, 4, kHexUpper));
     constexpr std::size_t kShown = 20;
     std::size_t size = 0;
     while (size < std::min(rest.size(), kShown) && is_word_character(rest[size])) ++size;
@@ -376,7 +371,7 @@ class JsonReader {
       at += bytes;
     }
     const auto byte = static_cast<unsigned char>(at < text_.size() ? text_[at] : '\0');
-    return Error(Code::kMalformed, "byte 0x" + hexadecimal_text(byte, 2) +
+    return Error(Code::kMalformed, "byte 0x" + hex_of_number(byte, 2, kHexUpper) +
                                        " is not valid UTF-8; save the text as UTF-8" +
                                        position(at));
   }
@@ -390,7 +385,7 @@ class JsonReader {
       if (c == '\n') {
         ++line;
         column = 1;
-      } else if ((static_cast<unsigned char>(c) & 0xc0) != 0x80) {
+      } else if (!continues_character(c)) {
         ++column;
       }
     }

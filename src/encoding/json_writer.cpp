@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/bytes.hpp"
+#include "base/hex.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
 
@@ -77,9 +79,7 @@ void append_number(std::string& out, double number) {
 }
 
 void append_unicode_escape(std::string& out, char32_t unit) {
-  constexpr std::string_view kHex = "0123456789abcdef";
-  out += "\\u";
-  for (int shift = 12; shift >= 0; shift -= 4) out.push_back(kHex[unit >> shift & 0xf]);
+  out += "\\u" + hex_of_number(unit, 4);
 }
 
 void append_escape(std::string& out, char character) {
@@ -272,7 +272,7 @@ std::string write_json_short(const Value& value) {
   std::string out = write_json_start(value, kShown + 1);
   if (out.size() <= kShown) return out;
   std::size_t end = kShown;
-  while (end > 0 && (static_cast<unsigned char>(out[end]) & 0xc0) == 0x80) --end;
+  while (end > 0 && continues_character(out[end])) --end;
   return out.substr(0, end) + "…";
 }
 

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/bytes.hpp"
+
 namespace syncline::encoding {
 namespace {
 
@@ -42,12 +44,12 @@ std::size_t units_in(std::uint64_t word) {
 }
 
 std::size_t units_of(std::uint8_t byte) {
-  if ((byte & 0xc0) == 0x80) return 0;
+  if (continues_character(byte)) return 0;
   return byte >= 0xf0 ? 2 : 1;
 }
 
 bool is_continuation(std::string_view text, std::size_t at) {
-  return at < text.size() && (byte_at(text, at) & 0xc0) == 0x80;
+  return at < text.size() && continues_character(byte_at(text, at));
 }
 
 bool is_surrogate(char32_t unit) { return unit >= 0xd800 && unit <= 0xdfff; }
@@ -227,7 +229,7 @@ std::size_t nearest_utf16_offset(std::string_view text, std::size_t units, std::
   for (std::size_t left = length - units; left > 0;) {
     do {
       --at;
-    } while ((static_cast<unsigned char>(text[at]) & 0xc0) == 0x80);
+    } while (continues_character(text[at]));
     const std::size_t here = static_cast<unsigned char>(text[at]) >= 0xf0 ? 2 : 1;
     inside = here > left;
     left -= std::min(left, here);

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "bus/files.hpp"
@@ -100,8 +101,7 @@ std::string audit_field(const char* name, std::string_view text) {
       return next.value >= range.first && next.value <= range.second;
     };
     if (std::ranges::any_of(kEscapedInAudit, has_next)) {
-      field += "\\u";
-      for (const int shift : {12, 8, 4, 0}) field += "0123456789abcdef"[(next.value >> shift) % 16];
+      field += "\\u" + hex_of_number(next.value, 4);
     } else {
       field.append(json, at, next.bytes);
     }

@@ -131,7 +131,7 @@ void AuthorizationRequests::on_response(std::uint64_t id,
   const Result<access::Role> role = response.ok() ? role_in(*response) : response.error();
   role.ok() ? speed_up(running.started) : slow_down(running.started, response);
   const std::optional<Duration> pause =
-      response.ok() ? webhook::requested_pause(*response, clock_.wall_ms()) : std::nullopt;
+      response.ok() ? webhook::requested_pause(*response) : std::nullopt;
   if (pause) {
     // Even "Retry-After: 0" must not cause a loop.
     const Duration least = with_jitter(tuning::kAuthorizationPauseFirst, random_);

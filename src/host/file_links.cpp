@@ -10,6 +10,7 @@
 #include "access/claims.hpp"
 #include "access/login.hpp"
 #include "base/check.hpp"
+#include "base/url_text.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
@@ -128,9 +129,9 @@ void FileLinks::configure(Bytes secret, Hmac hmac) {
 std::string FileLinks::signature(std::string_view claims, const LinkedFile& target,
                                  const std::string& signer) const {
   // The prefix keeps it from being a token's signature, should both have the same secret.
-  const std::string text = "syncline file link 1\n" + transport::percent_encode(target.url, "") +
-                           "\n" + transport::percent_encode(target.file, "") + "\n" + signer +
-                           "\n" + std::string(claims);
+  const std::string text = "syncline file link 1\n" + percent_encode(target.url, "") + "\n" +
+                           percent_encode(target.file, "") + "\n" + signer + "\n" +
+                           std::string(claims);
   return encoding::to_base64url(hmac_(secret_, view_of(text)));
 }
 
@@ -147,10 +148,10 @@ Result<Value> FileLinks::sign(const access::Verified& caller, const LinkedFile& 
   const std::int64_t now_ms = clock_.wall_ms();
   const std::int64_t expires_ms = link_expiry_ms(caller, now_ms);
   const std::string claims = write_link_claims(caller, target.url, expires_ms, policy_);
-  std::string path = "/api/v1/objects/" + transport::percent_encode(target.url, "") + "/files/" +
-                     transport::percent_encode(target.file, "") + "?link=" + claims + "." +
+  std::string path = "/api/v1/objects/" + percent_encode(target.url, "") + "/files/" +
+                     percent_encode(target.file, "") + "?link=" + claims + "." +
                      signature(claims, target, verifier_.signer_of(caller.proof));
-  if (!name.empty()) path += "&name=" + transport::percent_encode(name, "");
+  if (!name.empty()) path += "&name=" + percent_encode(name, "");
   if (path.size() > tuning::kLinkBytesMax)
     return Error(Code::kTooLarge,
                  "the link would exceed " + std::to_string(tuning::kLinkBytesMax) +

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "access/claims.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
@@ -288,7 +289,7 @@ void HocuspocusSocket::open(const std::string& name, std::string token, bool sen
   };
   document->session = open_(std::make_unique<Line>(document),
                             {.url = *url,
-                             .create = *url == "yjs://local/" + bus::percent_encode(room),
+                             .create = *url == "yjs://local/" + percent_encode(room),
                              .claim = {.identity = outside_.identity,
                                        .token = std::move(token),
                                        .app_version = outside_.app_version},
@@ -353,7 +354,7 @@ void HocuspocusSocket::send(const Bytes& message) {
 void HocuspocusSocket::log_rejection(const std::string& name, const std::string& what) {
   const std::string document =
       "Hocuspocus document " +
-      bus::percent_encode(name.substr(0, std::min<std::size_t>(name.find('\0'), 200)));
+      percent_encode(name.substr(0, std::min<std::size_t>(name.find('\0'), 200)));
   ports_.rejections.warning(document + what, document + " (" + connection_->peer() + "): " + what);
 }
 

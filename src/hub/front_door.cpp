@@ -5,17 +5,12 @@
 
 #include "base/ascii.hpp"
 #include "base/log.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "hub/responses.hpp"
 
 namespace syncline::hub {
 namespace {
-
-/// "127.0.0.1:4455" without the port, "[::1]:4455" without it and the brackets.
-std::string_view host_of(std::string_view authority) {
-  if (authority.starts_with('[')) return authority.substr(1, authority.find(']') - 1);
-  return authority.substr(0, authority.find(':'));
-}
 
 bool is_loopback_ipv4(std::string_view host) {
   const char* at = host.data();
@@ -46,11 +41,10 @@ struct OriginParts {
 };
 
 OriginParts split_origin(std::string_view origin) {
-  const std::string_view authority = authority_of(origin);
-  const std::size_t colon = authority.ends_with(']') ? authority.npos : authority.rfind(':');
+  const HostPort parts(authority_of(origin));
   return {.scheme = origin.substr(0, origin.find("://")),
-          .host = authority.substr(0, colon),
-          .port = colon == authority.npos ? std::string_view() : authority.substr(colon + 1)};
+          .host = parts.host,
+          .port = parts.port.value_or("")};
 }
 
 /// Extensions and web views get a random host for each installation.
@@ -84,7 +78,7 @@ std::optional<std::string> unless_listed(std::string_view origin,
 }  // namespace
 
 bool is_loopback_host(std::string_view host) {
-  const std::string_view name = host_of(host);
+  const std::string_view name = HostPort(host).bare_host();
   return transport::equal_nocase(name, "localhost") || name == "::1" || is_loopback_ipv4(name);
 }
 
@@ -158,7 +152,7 @@ std::optional<std::string> proxied(const transport::Request& request) {
 Result<RoomName> parse_room(std::string_view encoded) {
   const std::string name = bus::decode_room_name(encoded);
   SYNCLINE_TRY_ASSIGN(url, bus::room_url(name));
-  const bool plain = url == "yjs://local/" + bus::percent_encode(name);
+  const bool plain = url == "yjs://local/" + percent_encode(name);
   return RoomName{.url = std::move(url), .plain = plain};
 }
 

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "base/iso_time.hpp"
+#include "base/url_text.hpp"
 #include "bus/precondition.hpp"
 #include "encoding/json.hpp"
 #include "hub/rest_media.hpp"
@@ -50,7 +51,7 @@ std::string printable(std::string_view text, std::size_t bytes_max) {
   std::string out;
   for (const char c : text.substr(0, bytes_max)) {
     const bool plain = c >= ' ' && c <= '~';
-    out += plain ? std::string(1, c) : transport::percent_encode({&c, 1});
+    out += plain ? std::string(1, c) : percent_encode({&c, 1});
   }
   return text.size() > bytes_max ? out + "..." : out;
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/ascii.hpp"
+#include "base/url_text.hpp"
 #include "bus/files.hpp"
 #include "encoding/json.hpp"
 #include "hub/etag.hpp"
@@ -95,8 +96,7 @@ std::string attachment_named(const std::string& name) {
   for (char& c : plain)
     if (c < ' ' || c > '~' || std::string_view("\"\\/%;").find(c) != std::string_view::npos)
       c = '_';
-  return "attachment; filename=\"" + plain + "\"; filename*=UTF-8''" +
-         transport::percent_encode(name, "");
+  return "attachment; filename=\"" + plain + "\"; filename*=UTF-8''" + percent_encode(name, "");
 }
 
 /// A file never changes, but the right to read it may. Only a link says how long that lasts.

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "content/typed_form.hpp"
 #include "encoding/tagged_bytes.hpp"
@@ -160,12 +161,12 @@ std::string RestRequest::path_prefix() const {
   while (prefix.ends_with('/')) prefix.remove_suffix(1);
   // Anything but a path would send the client to another host.
   if (!prefix.starts_with('/') || prefix.starts_with("//")) prefix = {};
-  return transport::percent_encode(prefix, "/%:@");
+  return percent_encode(prefix, "/%:@");
 }
 
 std::string RestRequest::location_of(const std::string& object_url) const {
   return path_prefix() + std::string(kRestPath) + std::string(kObjectsSegment) + "/" +
-         transport::percent_encode(object_url, "");
+         percent_encode(object_url, "");
 }
 
 }  // namespace syncline::hub

@@ -1,6 +1,7 @@
 #include "hub/rest_warnings.hpp"
 
 #include "base/log.hpp"
+#include "base/url_text.hpp"
 #include "encoding/text_input.hpp"
 #include "schema/schema.hpp"
 
@@ -16,7 +17,7 @@ std::string warning_header(std::string_view warning) {
   for (const char c : warning) {
     if (c == '"' || c == '\\') out += '\\';
     const std::string_view byte(&c, 1);
-    out += c >= ' ' && c <= '~' ? std::string(byte) : transport::percent_encode(byte, "");
+    out += c >= ' ' && c <= '~' ? std::string(byte) : percent_encode(byte, "");
   }
   return out + '"';
 }

@@ -2,17 +2,12 @@
 
 #include <utility>
 
+#include "base/fnv.hpp"
 #include "crdt/inspect.hpp"
 #include "object/collection_map.hpp"
 
 namespace syncline::object {
 namespace {
-
-std::uint64_t salt_of(std::string_view id) {
-  std::uint64_t salt = 0xcbf29ce484222325;  // FNV-1a
-  for (const char byte : id) salt = (salt ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  return salt;
-}
 
 std::string position_in(const Hierarchy::Entry* parent, const std::string& fraction) {
   return parent != nullptr ? std::string(parent->id) + "/" + fraction : fraction;
@@ -100,7 +95,7 @@ std::string PositionedMap::add(const Insertion& where, const Value& value,
   std::string id(where.id.value_or(unused));
   const auto [low, high] = (*this)->gap_at(nullptr, parent, index);
   Hierarchy::Change change{
-      id, position_in(parent, live.position_runs().between(low, high, salt_of(unused)))};
+      id, position_in(parent, live.position_runs().between(low, high, fnv1a_64(unused)))};
   const Value entry = Value::object({{"position", *change.position}, {"value", value}});
   const Node place = node_[id];
   write_at(
@@ -135,7 +130,7 @@ void PositionedMap::move(const Entry& entry, const Entry* parent, std::size_t in
     set_position(std::string(breaker->id), breaker->fraction);
   const auto [low, high] = (*this)->gap_at(&entry, parent, index);
   set_position(std::string(entry.id),
-               position_in(parent, position_between(low, high, salt_of(entry.id))));
+               position_in(parent, position_between(low, high, fnv1a_64(entry.id))));
 }
 
 void PositionedMap::erase(const Entry& entry) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
 #include "schema/pattern.hpp"
@@ -46,13 +47,6 @@ CodePoints space() {
 }
 CodePoints all_but_line_ends() {
   return made_of({{'\n', '\n'}, {'\r', '\r'}, {0x2028, 0x2029}}).complement();
-}
-
-std::optional<unsigned> hexadecimal(char32_t c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return std::nullopt;
 }
 
 bool is_letter(char32_t c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
@@ -466,7 +460,7 @@ class PatternCompiler {
   char32_t hex_digits(int count) {
     char32_t out = 0;
     for (int i = 0; i < count; ++i) {
-      const auto digit = hexadecimal(take_any("a hexadecimal digit"));
+      const auto digit = hex_digit_value(take_any("a hexadecimal digit"));
       if (!digit) fail("expected a hexadecimal digit");
       out = out * 16 + *digit;
     }
@@ -490,7 +484,7 @@ class PatternCompiler {
     }
     char32_t out = 0;
     do {
-      const auto digit = hexadecimal(take_any("a hexadecimal digit"));
+      const auto digit = hex_digit_value(take_any("a hexadecimal digit"));
       if (!digit) fail("expected a hexadecimal digit");
       out = out * 16 + *digit;
       if (out > 0x10ffff) fail("code point is greater than 10FFFF");

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/url_text.hpp"
 #include "encoding/json.hpp"
 #include "schema/uri.hpp"
 
@@ -13,23 +14,6 @@ std::pair<std::string_view, std::string_view> split_fragment(std::string_view re
   const std::size_t hash = reference.find('#');
   if (hash == std::string_view::npos) return {reference, {}};
   return {reference.substr(0, hash), reference.substr(hash + 1)};
-}
-
-Result<std::string> percent_decoded(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    const std::string digits(text.substr(i + 1, 2));
-    if (digits.size() != 2 ||
-        digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos)
-      return Error(Code::kMalformed, "has an invalid percent escape; write % as %25");
-    out += static_cast<char>(std::stoi(digits, nullptr, 16));
-    i += 2;
-  }
-  return out;
 }
 
 }  // namespace
@@ -95,7 +79,8 @@ Result<Resources::Target> Resources::find_dynamic(Index from, std::string_view r
 
 Result<Resources::Location> Resources::locate(Index from, std::string_view reference) {
   const auto [address, escaped] = split_fragment(reference);
-  SYNCLINE_TRY_ASSIGN(fragment, percent_decoded(escaped));
+  const auto [fragment, invalid_at] = decode_percents(escaped);
+  if (invalid_at) return Error(Code::kMalformed, "has an invalid percent escape; write % as %25");
   if (address.empty()) return Location{from, fragment};
   SYNCLINE_TRY_ASSIGN(uri, resolve(from, address));
   // Of several schemas with one $id, a recursive reference means the one that contains it.

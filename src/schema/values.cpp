@@ -114,8 +114,8 @@ bool is_multiple(const Value& value, double divisor) {
 }
 
 std::size_t code_points(const std::string& text) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
+  return static_cast<std::size_t>(
+      std::ranges::count_if(text, [](char c) { return !continues_character(c); }));
 }
 
 std::optional<std::pair<std::size_t, std::size_t>> find_duplicate(const Value::Array& items,

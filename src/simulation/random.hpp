@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "base/executor.hpp"
+#include "base/fnv.hpp"
 
 namespace syncline::simulation {
 
@@ -14,13 +15,7 @@ class SeededRandom final : public Random {
  public:
   explicit SeededRandom(std::uint64_t seed) : state_(seed) {}
 
-  std::uint64_t next() override {
-    state_ += 0x9e3779b97f4a7c15;
-    std::uint64_t z = state_;
-    z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
-    z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
-    return z ^ (z >> 31);
-  }
+  std::uint64_t next() override { return mix_bits(state_ += 0x9e3779b97f4a7c15); }
 
   /// A number below `end`. REQUIRES: end > 0.
   std::uint64_t below(std::uint64_t end) {
@@ -39,9 +34,7 @@ class SeededRandom final : public Random {
 
   /// A source of its own for `what`, so that more draws there change nothing here.
   SeededRandom fork(std::string_view what) const {
-    std::uint64_t mixed = state_ ^ 0xcbf29ce484222325;
-    for (const char c : what) mixed = (mixed ^ static_cast<std::uint8_t>(c)) * 0x100000001b3;
-    return SeededRandom(SeededRandom(mixed).next());
+    return SeededRandom(SeededRandom(fnv1a_64(what, state_ ^ kFnvBasis)).next());
   }
 
  private:

@@ -1,7 +1,7 @@
 #include "ssb/address.hpp"
 
-#include <charconv>
-
+#include "base/ascii.hpp"
+#include "base/url_text.hpp"
 #include "encoding/json.hpp"
 #include "ssb/keys.hpp"
 
@@ -11,12 +11,8 @@ namespace {
 constexpr std::string_view kNetPrefix = "net:";
 constexpr std::string_view kKeySeparator = "~shs:";
 constexpr std::size_t kHostBytesMax = 255;
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kIgnored = " \t\r\n\"";
-  text.remove_prefix(std::min(text.find_first_not_of(kIgnored), text.size()));
-  return text.substr(0, text.find_last_not_of(kIgnored) + 1);
-}
+/// What may surround a pasted address.
+constexpr std::string_view kAddressPadding = " \t\r\n\"";
 
 bool is_host_character(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -25,16 +21,12 @@ bool is_host_character(char c) {
 
 /// Reads HOST:PORT. Multiserver writes IPv6 addresses without brackets; both forms are accepted.
 std::optional<Address> with_endpoint(std::string_view text, const std::optional<PublicKey>& key) {
-  const std::size_t colon = text.rfind(':');
-  if (!key || colon == std::string_view::npos) return std::nullopt;
-  std::string_view host = text.substr(0, colon);
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  if (host.empty() || host.size() > kHostBytesMax || !std::ranges::all_of(host, is_host_character))
+  const HostPort parts(text);
+  const std::string_view host = parts.bare_host();
+  const std::uint16_t port = parts.port_number().value_or(0);
+  if (!key || port == 0 || host.empty() || host.size() > kHostBytesMax ||
+      !std::ranges::all_of(host, is_host_character))
     return std::nullopt;
-  std::uint16_t port = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, port);
-  if (error != std::errc() || rest != end || port == 0) return std::nullopt;
   return Address{std::string(host), port, *key};
 }
 
@@ -68,7 +60,8 @@ std::string Address::endpoint() const {
 Result<Address> parse_address(std::string_view text) {
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t end = std::min(rest.find(';'), rest.size());
-    if (auto address = parse_alternative(trimmed(rest.substr(0, end)))) return std::move(*address);
+    if (auto address = parse_alternative(trim(rest.substr(0, end), kAddressPadding)))
+      return std::move(*address);
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
   // An invite given in place of an address has its secret after the `~`.
@@ -79,7 +72,7 @@ Result<Address> parse_address(std::string_view text) {
 }
 
 Result<Invite> parse_invite(std::string_view text) {
-  text = trimmed(text);
+  text = trim(text, kAddressPadding);
   const std::size_t separator = text.find_last_of(":~");
   if (separator != std::string_view::npos) {
     const std::string_view front = text.substr(0, separator);

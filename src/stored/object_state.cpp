@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rewrite.hpp"
 #include "crdt/update_stream.hpp"
@@ -101,10 +102,9 @@ Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
 }  // namespace
 
 std::string draw_incarnation(Random& random) {
-  constexpr char kDigits[] = "0123456789abcdef";
   std::string out;
   std::uint64_t bits = random.next();
-  for (int i = 0; i < 16; ++i, bits >>= 4) out += kDigits[bits & 15];
+  for (int i = 0; i < 16; ++i, bits >>= 4) out += kHexLower[bits & 15];
   return out;
 }
 

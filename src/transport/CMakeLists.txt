@@ -6,7 +6,8 @@ if(EMSCRIPTEN)
 endif()
 
 find_package(ZLIB REQUIRED)
-syncline_layer(transport LINK ZLIB::ZLIB SOURCES
+find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto)
+syncline_layer(transport LINK ZLIB::ZLIB OpenSSL::Crypto SOURCES
   connector.cpp
   compressed_parts.cpp
   deflate.cpp

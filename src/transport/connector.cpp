@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/url_text.hpp"
 #include "transport/deflate_handshake.hpp"
 #include "transport/handshake.hpp"
 #include "transport/http_parser.hpp"
@@ -25,19 +26,9 @@ constexpr std::size_t kHostBytesMax = 253;
 /// The URL as it may be shown: a query may hold a token.
 std::string without_query(const std::string& url) { return url.substr(0, url.find('?')); }
 
-bool is_port(std::string_view text) {
-  if (text.empty() || text.size() > 5) return false;
-  int port = 0;
-  for (const char c : text) {
-    if (c < '0' || c > '9') return false;
-    port = port * 10 + (c - '0');
-  }
-  return port > 0 && port <= 65535;
-}
-
-bool is_host(std::string_view host) {
-  const bool bracketed = host.starts_with('[') && host.ends_with(']');
-  const std::string_view bare = bracketed ? host.substr(1, host.size() - 2) : host;
+bool is_host(const HostPort& address) {
+  const bool bracketed = address.has_brackets();
+  const std::string_view bare = address.bare_host();
   return !bare.empty() && bare.front() != '.' && bare.front() != '%' &&
          bare.size() <= kHostBytesMax && std::ranges::all_of(bare, [bracketed](char c) {
            return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -59,23 +50,20 @@ Result<WebSocketUrl> parse_websocket_url(const std::string& url) {
   std::string target = url.substr(end, url.find('#', end) - end);
   if (!target.starts_with('/')) target.insert(0, "/");
 
-  // The colon of the port, not one of an IPv6 address in brackets.
-  const auto bracket = authority.find(']');
-  const auto colon = authority.find(':', bracket == std::string::npos ? 0 : bracket);
-  const bool has_port = colon != std::string::npos;
-  const std::string host = authority.substr(0, colon);
-  const std::string port = has_port ? authority.substr(colon + 1) : secure ? "443" : "80";
-  if (!is_host(host) || !is_port(port) ||
+  const HostPort parts(authority);
+  const std::string host(parts.host);
+  const std::string port(parts.port.value_or(secure ? "443" : "80"));
+  if (!is_host(parts) || (parts.port && parts.port_number().value_or(0) == 0) ||
       !std::ranges::all_of(target, [](char c) { return c > 0x20 && c < 0x7F; })) {
     return Error(Code::kMalformed,
                  shown + " has an invalid host, port or path: " + std::string(kExample));
   }
-  const bool bracketed = host.starts_with('[');
-  return WebSocketUrl{.secure = secure,
-                      .host = bracketed ? host.substr(1, host.find_first_of("%]") - 1) : host,
-                      .address = host + ":" + port,
-                      .authority = authority,
-                      .target = std::move(target)};
+  return WebSocketUrl{
+      .secure = secure,
+      .host = parts.has_brackets() ? host.substr(1, host.find_first_of("%]") - 1) : host,
+      .address = host + ":" + port,
+      .authority = authority,
+      .target = std::move(target)};
 }
 
 /// One connection being opened. Ends by finish(), once, or by being forgotten.

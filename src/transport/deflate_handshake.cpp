@@ -4,6 +4,8 @@
 #include <charconv>
 #include <optional>
 
+#include "base/ascii.hpp"
+
 namespace syncline::transport {
 namespace {
 
@@ -19,10 +21,9 @@ struct DeflateParameters {
 
 /// Removes what precedes `separator`, and that, from `text`. Returns it without spaces around it.
 std::string_view take_until(std::string_view& text, char separator) {
-  std::string_view taken = text.substr(0, text.find(separator));
+  const std::string_view taken = text.substr(0, text.find(separator));
   text.remove_prefix(std::min(taken.size() + 1, text.size()));
-  taken.remove_prefix(std::min(taken.find_first_not_of(" \t"), taken.size()));
-  return taken.substr(0, taken.find_last_not_of(" \t") + 1);
+  return trim(taken);
 }
 
 std::optional<int> window_bits(std::string_view value) {

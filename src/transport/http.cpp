@@ -5,27 +5,10 @@
 #include <array>
 
 #include "base/ascii.hpp"
+#include "base/url_text.hpp"
 
 namespace syncline::transport {
 namespace {
-
-std::string_view trim(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
-bool is_unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '.' || c == '_' || c == '~';
-}
 
 struct Phrase {
   int status;
@@ -191,39 +174,11 @@ std::string response_head(const Response& response, std::uint64_t content_length
 }
 
 Result<std::string> percent_decode(std::string_view text) {
-  std::string decoded;
-  decoded.reserve(text.size());
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      decoded += text[at];
-      continue;
-    }
-    const int high = at + 2 < text.size() ? hex_digit(text[at + 1]) : -1;
-    const int low = at + 2 < text.size() ? hex_digit(text[at + 2]) : -1;
-    if (high < 0 || low < 0) {
-      return Error(Code::kMalformed, "invalid percent-encoding at byte " + std::to_string(at) +
-                                         ": a % must be followed by two hexadecimal digits");
-    }
-    decoded += static_cast<char>(high * 16 + low);
-    at += 2;
-  }
-  return decoded;
-}
-
-std::string percent_encode(std::string_view text, std::string_view keep) {
-  static constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char c : text) {
-    if (is_unreserved(c) || keep.find(c) != std::string_view::npos) {
-      encoded += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    encoded += '%';
-    encoded += kDigits[byte >> 4];
-    encoded += kDigits[byte & 15];
-  }
-  return encoded;
+  PercentDecoded decoded = decode_percents(text);
+  if (!decoded.invalid_at) return std::move(decoded.text);
+  return Error(Code::kMalformed, "invalid percent-encoding at byte " +
+                                     std::to_string(*decoded.invalid_at) +
+                                     ": a % must be followed by two hexadecimal digits");
 }
 
 Result<std::vector<std::pair<std::string, std::string>>> parse_query(std::string_view query) {

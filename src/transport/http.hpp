@@ -107,8 +107,6 @@ std::string response_head(const Response& response, std::uint64_t content_length
 
 /// Undoes %XX. Error: kMalformed (a `%` without two hexadecimal digits).
 Result<std::string> percent_decode(std::string_view text);
-/// Encodes every byte that is neither unreserved (RFC 3986: letters, digits, `-._~`) nor in `keep`.
-std::string percent_encode(std::string_view text, std::string_view keep = "/");
 /// The pairs of `a=1&b=2`, decoded, `+` as space. Error: kMalformed.
 Result<std::vector<std::pair<std::string, std::string>>> parse_query(std::string_view query);
 

@@ -29,7 +29,8 @@ class HttpClient {
   virtual ~HttpClient() = default;
 
   /// Calls `done` in a later turn, unless the handle or the client ends first. Every status is a
-  /// response, and its body is never null. Errors: kUnavailable, kTimeout, kTooLarge.
+  /// response, and its body is never null. A date in Retry-After becomes seconds from the
+  /// response's Date, or else from now. Errors: kUnavailable, kTimeout, kTooLarge.
   virtual Handle send(OutgoingRequest request, std::function<void(Result<Response>)> done) = 0;
 };
 

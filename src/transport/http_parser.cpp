@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/ascii.hpp"
+#include "base/url_text.hpp"
 
 namespace syncline::transport {
 namespace {

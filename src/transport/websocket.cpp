@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/bytes.hpp"
 #include "transport/tuning.hpp"
 
 namespace syncline::transport {
@@ -308,7 +309,7 @@ Bytes close_payload(const Close& close) {
   std::string_view reason = close.reason;
   if (reason.size() > kControlPayloadMax - 2) {
     std::size_t end = kControlPayloadMax - 2;
-    while (end > 0 && (static_cast<std::uint8_t>(reason[end]) & 0xC0) == 0x80) --end;
+    while (end > 0 && continues_character(reason[end])) --end;
     reason = reason.substr(0, end);
   }
   Bytes payload{static_cast<std::uint8_t>(close.code >> 8), static_cast<std::uint8_t>(close.code)};

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/fnv.hpp"
 #include "base/glob.hpp"
 #include "bus/address.hpp"
 #include "encoding/base64.hpp"
@@ -136,8 +137,7 @@ Result<Receiver> parse_receiver(const Value& entry, const std::string& place) {
 
 /// FNV-1a, cut to 53 bits. The result is stored, so the function must not change.
 stored::ReceiverId id_of(std::string_view text) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char c : text) hash = (hash ^ static_cast<std::uint8_t>(c)) * 0x100000001b3;
+  const std::uint64_t hash = fnv1a_64(text);
   return (hash ^ (hash >> 53)) & ((std::uint64_t{1} << 53) - 1);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/iso_time.hpp"
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
@@ -16,8 +17,8 @@ constexpr std::string_view kRoomPrefix = "yjs://local/";
 }  // namespace
 
 Value describe_object(const std::string& object) {
-  Value data = Value::object(
-      {{"url", object}, {"path", "/api/v1/objects/" + transport::percent_encode(object, "")}});
+  Value data =
+      Value::object({{"url", object}, {"path", "/api/v1/objects/" + percent_encode(object, "")}});
   if (object.starts_with(kRoomPrefix))
     if (const auto name = bus::percent_decode(object.substr(kRoomPrefix.size())); name.ok())
       data.set("room", *name);

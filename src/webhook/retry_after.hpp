@@ -1,7 +1,6 @@
 // Reads the header Retry-After (RFC 9110, section 10.2.3).
 #pragma once
 
-#include <cstdint>
 #include <optional>
 
 #include "base/executor.hpp"
@@ -10,10 +9,10 @@
 namespace syncline::webhook {
 
 /// Returns the wait that the header asks for, up to kRetryAfterMost; nullopt if it is missing or
-/// invalid. A date counts from the response's own Date, or else from `now_ms`.
-std::optional<Duration> retry_after(const transport::Headers& headers, std::int64_t now_ms);
+/// invalid.
+std::optional<Duration> retry_after(const transport::Headers& headers);
 
 /// The pause that a 429 or a 503 asks for. Without the header, only a 429 asks for one.
-std::optional<Duration> requested_pause(const transport::Response& response, std::int64_t now_ms);
+std::optional<Duration> requested_pause(const transport::Response& response);
 
 }  // namespace syncline::webhook

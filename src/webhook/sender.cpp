@@ -153,8 +153,7 @@ void Sender::slow_down(const std::string& url, const Result<transport::Response>
   // Attempts that fail together count as one pause.
   if (failed_objects_ >= kFailuresBeforePause && now >= retries_from_)
     retries_from_ = now + back_off(pauses_++, kPauseMost);
-  const std::optional<Duration> wait =
-      response.ok() ? requested_pause(*response, ports_.clock.wall_ms()) : std::nullopt;
+  const std::optional<Duration> wait = response.ok() ? requested_pause(*response) : std::nullopt;
   if (!wait) return;
   pause(now + *wait);
   if (ports_.share_pause) ports_.share_pause(receiver_.id, now + *wait);

@@ -53,7 +53,8 @@ function(check_file file layer)
       endif()
     elseif(line MATCHES "#[ \t]*include[ \t]*<([^>]+)>" AND CMAKE_MATCH_1 MATCHES "${rim_only}"
            AND NOT layer IN_LIST rim AND NOT file MATCHES "/src/base/base.cpp$"
-           # Beast's parser does no I/O.
+           # SHA-1 and Beast's parser do no I/O.
+           AND NOT (file MATCHES "/src/transport/handshake.cpp$" AND line MATCHES "<openssl/sha")
            AND NOT (file MATCHES "/src/transport/http_parser.cpp$" AND line MATCHES "<boost/beast/http/basic_parser"))
       string(APPEND errors "${shown}: <${CMAKE_MATCH_1}> belongs to adapters, the façade and apps\n")
     endif()

@@ -1,4 +1,5 @@
 // Binds nodes, live texts and XML. Positions count UTF-16 code units; the package converts them.
+#include "base/bytes.hpp"
 #include "part.hpp"
 
 namespace syncline::python {
@@ -62,7 +63,7 @@ Value wide_indexes(const LiveText& text) {
   for (const char one : bytes) {
     const auto byte = static_cast<unsigned char>(one);
     if (byte >= 0xf0) indexes.emplace_back(index);
-    index += (byte & 0xc0) != 0x80 ? 1 : 0;
+    index += continues_character(byte) ? 0 : 1;
   }
   return indexes;
 }

@@ -5,7 +5,6 @@
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <charconv>
 #include <chrono>
 #include <list>
 #include <optional>
@@ -15,6 +14,7 @@
 #include "adapters/asio/stream.hpp"
 #include "adapters/asio/tuning.hpp"
 #include "base/log.hpp"
+#include "base/url_text.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -26,35 +26,24 @@ using Turn = ExecutorCore::Turn;
 using OnStream = std::function<void(std::unique_ptr<transport::Stream>)>;
 using OnConnect = std::function<void(Result<std::unique_ptr<transport::Stream>>)>;
 
-struct HostPort {
+struct ParsedAddress {
   std::string host;
   std::uint16_t port = 0;
 };
 
-Result<HostPort> parse_address(const std::string& address) {
-  const auto colon = address.rfind(':');
-  HostPort parsed;
-  bool fine = colon != std::string::npos && colon > 0;
-  if (fine) {
-    parsed.host = address.substr(0, colon);
-    const char* end = address.data() + address.size();
-    const auto [rest, error] = std::from_chars(address.data() + colon + 1, end, parsed.port);
-    fine = error == std::errc() && rest == end;
-  }
-  if (fine && parsed.host.front() == '[') {
-    fine = parsed.host.size() > 2 && parsed.host.back() == ']';
-    if (fine) parsed.host = parsed.host.substr(1, parsed.host.size() - 2);
-  } else {
-    fine = fine && parsed.host.find(':') == std::string::npos;
-  }
-  if (fine) return parsed;
+Result<ParsedAddress> parse_address(const std::string& address) {
+  const HostPort parts(address);
+  const std::optional<std::uint16_t> port = parts.port_number();
+  const bool is_plain = !parts.host.starts_with('[') && parts.host.find(':') == std::string::npos;
+  if (port && !parts.bare_host().empty() && (parts.has_brackets() || is_plain))
+    return ParsedAddress{std::string(parts.bare_host()), *port};
   return Error(Code::kMalformed,
                "invalid address \"" + address +
                    "\": expected HOST:PORT, such as 127.0.0.1:4455 or [::1]:4455");
 }
 
 /// The endpoints of a host that needs no resolver.
-std::vector<tcp::endpoint> known_endpoints(const HostPort& address) {
+std::vector<tcp::endpoint> known_endpoints(const ParsedAddress& address) {
   if (address.host == "localhost") {
     return {{asio::ip::address_v4::loopback(), address.port},
             {asio::ip::address_v6::loopback(), address.port}};
@@ -65,7 +54,7 @@ std::vector<tcp::endpoint> known_endpoints(const HostPort& address) {
   return {{numeric, address.port}};
 }
 
-Error listen_error(const HostPort& address, const error_code& error) {
+Error listen_error(const ParsedAddress& address, const error_code& error) {
   const std::string port = "port " + std::to_string(address.port) + " of " + address.host;
   if (error == asio::error::address_in_use) {
     return {Code::kConflict,
@@ -194,7 +183,7 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
         resolver_(core_->context),
         head_start_(core_->context) {}
 
-  void start(const HostPort& address) {
+  void start(const ParsedAddress& address) {
     host_ = address.host;
     if (auto known = known_endpoints(address); !known.empty()) {
       endpoints_ = std::move(known);

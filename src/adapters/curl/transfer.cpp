@@ -1,6 +1,8 @@
 #include "adapters/curl/transfer.hpp"
 
+#include <algorithm>
 #include <cstdlib>
+#include <ctime>
 #include <string>
 #include <utility>
 
@@ -64,6 +66,23 @@ std::size_t CurlTransfer::on_body(char* data, std::size_t, std::size_t size, voi
   return size;
 }
 
+namespace {
+
+void convert_retry_date(transport::Headers& headers) {
+  const auto time_in = [&](std::string_view name) {
+    const std::string text(headers.find(name).value_or(""));
+    // libcurl would read eight digits as a day.
+    return text.find(':') == std::string::npos ? -1 : curl_getdate(text.c_str(), nullptr);
+  };
+  const std::time_t until = time_in("Retry-After");
+  if (until < 0) return;
+  const std::time_t sent = time_in("Date");
+  const std::time_t wait = until - (sent < 0 ? std::time(nullptr) : sent);
+  headers.set("Retry-After", std::to_string(std::max<std::time_t>(wait, 0)));
+}
+
+}  // namespace
+
 Result<transport::Response> CurlTransfer::finish(CURLcode code) {
   if (code == CURLE_WRITE_ERROR)
     return Error(Code::kTooLarge, "the response is larger than " +
@@ -78,6 +97,7 @@ Result<transport::Response> CurlTransfer::finish(CURLcode code) {
   curl_header* header = nullptr;
   while ((header = curl_easy_nextheader(handle_, CURLH_HEADER, -1, header)) != nullptr)
     response.headers.add(header->name, header->value);
+  convert_retry_date(response.headers);
   return response;
 }
 

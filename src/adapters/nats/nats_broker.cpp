@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "adapters/nats/free_space.hpp"
+#include "base/hex.hpp"
 #include "base/log.hpp"
 #include "cluster/records.hpp"
 #include "cluster/tuning.hpp"
@@ -86,10 +87,7 @@ std::string NatsBroker::filter_of(const cluster::Topic& topic) const {
 std::string NatsBroker::digest(std::string_view text) const {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
   SHA256(view_of(text).data(), text.size(), hash.data());
-  std::string digits;
-  for (const unsigned char byte : std::span(hash).first(16))
-    digits += {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
-  return digits;
+  return encode_hex(std::span(hash).first(16));
 }
 
 // ---- requests ----

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
+#include "base/url_text.hpp"
 #include "bus/address.hpp"
 
 namespace syncline::adapters {
@@ -19,15 +19,10 @@ bool consists_of(std::string_view text, std::string_view punctuation) {
 
 /// Returns HOST:PORT.
 std::optional<std::string> parse_address(std::string_view text) {
-  const std::size_t colon = text.ends_with(']') ? std::string_view::npos : text.rfind(':');
-  const std::string_view host = text.substr(0, colon);
-  const bool ipv6 = host.starts_with('[') && host.ends_with(']');
-  if (!consists_of(host, ipv6 ? "[]:." : "-._")) return std::nullopt;
-  if (colon == std::string_view::npos) return std::string(host) + ":4222";
-  std::uint16_t port = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data() + colon + 1, end, port).ptr != end || port == 0)
-    return std::nullopt;
+  const HostPort parts(text);
+  if (!consists_of(parts.host, parts.has_brackets() ? "[]:." : "-._")) return std::nullopt;
+  if (!parts.port) return std::string(text) + ":4222";
+  if (parts.port_number().value_or(0) == 0) return std::nullopt;
   return std::string(text);
 }
 

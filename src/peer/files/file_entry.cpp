@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/ascii.hpp"
+#include "base/hex.hpp"
 #include "peer/tuning.hpp"
 #include "peer/wire.hpp"
 #include "ssb/keys.hpp"
@@ -9,7 +11,6 @@
 namespace syncline::peer {
 namespace {
 
-constexpr std::string_view kHexDigits = "0123456789abcdef";
 constexpr std::uint8_t kFileEntryVersion = 1;
 constexpr std::uint8_t kAddKind = 1;
 constexpr std::uint8_t kDropKind = 2;
@@ -54,19 +55,13 @@ ssb::Nonce nonce_of_part(std::uint64_t number) {
 
 }  // namespace
 
-std::string to_text(const FileId& file) {
-  std::string text;
-  for (const std::uint8_t byte : file) text += {kHexDigits[byte >> 4], kHexDigits[byte & 15]};
-  return text;
-}
+std::string to_text(const FileId& file) { return encode_hex(file); }
 
 std::optional<FileId> parse_file_id(std::string_view text) {
   FileId file{};
-  if (text.size() != 2 * file.size() || text.find_first_not_of(kHexDigits) != std::string::npos)
-    return std::nullopt;
-  for (std::size_t i = 0; i < file.size(); ++i)
-    file[i] = static_cast<std::uint8_t>(kHexDigits.find(text[2 * i]) << 4 |
-                                        kHexDigits.find(text[(2 * i) + 1]));
+  const std::optional<Bytes> bytes = decode_hex(text, file.size());
+  if (!bytes || text != to_lower(text)) return std::nullopt;
+  std::ranges::copy(*bytes, file.begin());
   return file;
 }
 

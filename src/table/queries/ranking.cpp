@@ -4,15 +4,10 @@
 #include <functional>
 #include <iterator>
 
+#include "base/fnv.hpp"
+
 namespace syncline::table {
 namespace {
-
-/// FNV-1a, since std::hash has 32 bits on some systems.
-std::uint64_t hash_of_url(std::string_view url) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char byte : url) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  return hash;
-}
 
 /// With its nodes in a set and in a map.
 std::size_t rank_bytes(const query::Rank& rank) {
@@ -30,7 +25,7 @@ void Ranking::resize(std::size_t limit, std::size_t spare) {
 }
 
 void Ranking::add(const query::Rank& rank) {
-  if (counts_) counted_.push_back(hash_of_url(rank.url));
+  if (counts_) counted_.push_back(fnv1a_64(rank.url));
   if (bound_ && !order_(rank, *bound_)) return;
   added_.push_back(rank);
   bytes_ += rank_bytes(rank);
@@ -48,7 +43,7 @@ void Ranking::thin_added() {
 
 void Ranking::remove(const std::string& url) {
   settle();
-  const auto [first, end] = std::ranges::equal_range(counted_, hash_of_url(url));
+  const auto [first, end] = std::ranges::equal_range(counted_, fnv1a_64(url));
   counted_.erase(first, end);
   sorted_ = counted_.size();
   const auto known = by_url_.extract(url);

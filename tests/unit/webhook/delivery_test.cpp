@@ -94,19 +94,9 @@ TEST(WebhookDelivery, ObeysRetryAfter) {
   EXPECT_EQ(rig.types(), "created");
 }
 
-TEST(RetryAfter, ReadsSecondsAndTheThreeFormsOfADate) {
-  constexpr std::int64_t kNowMs = 1'772'357'400'000;  // 2026-03-01T09:30Z
-  const auto wait = [](const char* value, const char* date = "") {
-    transport::Headers headers;
-    headers.add("Retry-After", value);
-    headers.add("Date", date);
-    return retry_after(headers, kNowMs);
-  };
-  for (const char* value : {"90", "Sun, 01 Mar 2026 09:31:30 GMT", "Sunday, 01-Mar-26 09:31:30 GMT",
-                            "Sun Mar  1 09:31:30 2026"})
-    EXPECT_EQ(wait(value), 90s) << value;
-  EXPECT_EQ(wait("Sun, 01 Mar 2026 08:00:05 GMT", "Sun, 01 Mar 2026 08:00:00 GMT"), 5s);
-  EXPECT_EQ(wait("Sun, 01 Mar 2026 08:00:05 GMT"), 0s);
+TEST(RetryAfter, ReadsSeconds) {
+  const auto wait = [](const char* value) { return retry_after({{"Retry-After", value}}); };
+  EXPECT_EQ(wait("90"), 90s);
   EXPECT_EQ(wait("99999999999999999999999"), kRetryAfterMost);
   for (const char* value : {"", "-1", "soon", "Sun, 32 Mar 2026 09:31:30 GMT"})
     EXPECT_EQ(wait(value), std::nullopt) << value;
