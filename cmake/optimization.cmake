@@ -120,7 +120,7 @@ syncline_optimize_sources(warm syncline_room
 syncline_optimize_sources(hot syncline_adapters_sqlite "names|sqlite_storage|writer")
 syncline_optimize_sources(warm syncline_table "tasks/.*")
 syncline_optimize_sources(warm syncline_sync
-                          "closed_copies|queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
+                          "copies/.*|hub_calls|queue/kept|pending_creation|recovery/.*|rejected_work|replica_lifecycle|requests|session|sign_out|talks?|flushes")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.

@@ -49,7 +49,7 @@ bool BulkMaintenance::start(std::size_t index) {
   bus::Maintain request = request_;
   request.url = urls_[index];
   send(index, [&](sync::Syncer& syncer, const Report& report) {
-    syncer.query(std::move(request), [this, index, report](const Result<Value>& reply) {
+    syncer.calls().query(std::move(request), [this, index, report](const Result<Value>& reply) {
       report([this, index, reply] { return finish(index, reply); });
     });
   });

@@ -263,7 +263,7 @@ int run(const Compact& arguments) {
   ask_hub(arguments.caller, [&](Client& hub) {
     if (!automatic.empty())
       return hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
-        syncer.set_auto_compact(url, automatic == "on", std::move(done));
+        syncer.calls().set_auto_compact(url, automatic == "on", std::move(done));
       });
     const Value sizes =
         arguments.erase_history

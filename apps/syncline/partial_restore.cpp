@@ -66,14 +66,14 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
     if (!stored.ok()) return done_(stored.error());
     SharedBytes bytes = share(stored::encode_stored(*stored));
     source_.sent_bytes += bytes->size();
-    syncer_.query(bus::Maintain{.url = source_.url,
-                                .op = name,
-                                .arguments = std::move(arguments),
-                                .bytes = std::move(bytes)},
-                  [weak = weak_from_this(), next](const Result<Value>& reply) {
-                    if (const auto self = weak.lock())
-                      reply.ok() ? (*self.*next)(*reply) : self->failed(reply.error());
-                  });
+    syncer_.calls().query(bus::Maintain{.url = source_.url,
+                                        .op = name,
+                                        .arguments = std::move(arguments),
+                                        .bytes = std::move(bytes)},
+                          [weak = weak_from_this(), next](const Result<Value>& reply) {
+                            if (const auto self = weak.lock())
+                              reply.ok() ? (*self.*next)(*reply) : self->failed(reply.error());
+                          });
   }
 
   /// If another hub has erased an attachment, its owner learns that from one failed write.
@@ -238,7 +238,7 @@ class TombstoneSender final : public BulkRun {
         .arguments = Value::object({{"dry_run", is_dry_run_}}),
         .bytes = share(stored::encode_stored({.head = head, .snapshot = {}, .tail = {}}))};
     send(index, [&](sync::Syncer& syncer, const Report& report) {
-      syncer.query(request, [this, report](const Result<Value>& reply) {
+      syncer.calls().query(request, [this, report](const Result<Value>& reply) {
         report([this, reply] { return finish(reply); });
       });
     });

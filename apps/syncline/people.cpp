@@ -46,7 +46,7 @@ int run(const Invite& arguments) {
   if (arguments.ticket || !arguments.role.empty()) return invite_to_peer_object(arguments, url);
   const std::string identity = identity_of(arguments.identity);
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
-    hub.invite(url, identity, std::move(done));
+    hub.calls().invite(url, identity, std::move(done));
   });
 }
 
@@ -60,7 +60,7 @@ int run(const SetMember& arguments) {
                               .role = arguments.role ? Value(*arguments.role) : Value(),
                               .remove = arguments.remove};
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
-    hub.set_member(change, std::move(done));
+    hub.calls().set_member(change, std::move(done));
   });
 }
 
@@ -68,7 +68,7 @@ int run(const Kick& arguments) {
   const std::string url = object_url(arguments.object);
   const std::string identity = identity_of(arguments.identity);
   const int status = request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
-    hub.kick(url, identity, arguments.reason, std::move(done));
+    hub.calls().kick(url, identity, arguments.reason, std::move(done));
   });
   if (url.starts_with("peer://")) print_peer_warnings(arguments.caller, "kick", identity);
   return status;
@@ -80,8 +80,8 @@ int run(const Transfer& arguments) {
     throw Usage{"transfer needs either the new owner's identity or --take-back"};
   const std::string to = arguments.take_back ? "" : identity_of(arguments.to);
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
-    hub.transfer(url, to, {.at_once = arguments.at_once, .leave = arguments.leave},
-                 std::move(done));
+    hub.calls().transfer(url, to, {.at_once = arguments.at_once, .leave = arguments.leave},
+                         std::move(done));
   });
 }
 
@@ -92,7 +92,7 @@ int run(const Accept& arguments) {
     if (url.starts_with("peer://")) return void(hub.subscribe(url));
     try {
       hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
-        syncer.take_over(url, std::move(done));
+        syncer.calls().take_over(url, std::move(done));
       });
     } catch (const Error& error) {
       if (error.code() != Code::kDenied) throw;
@@ -114,7 +114,7 @@ int run(const Decline& arguments) {
   ask_hub(arguments.caller, [&](Client& hub) {
     for (const std::string_view what : {bus::kOwnership, bus::kInvitation})
       hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
-        syncer.decline(url, what, arguments.reason, std::move(done));
+        syncer.calls().decline(url, what, arguments.reason, std::move(done));
       });
   });
   return kDone;
@@ -125,7 +125,7 @@ int run(const Access& arguments) {
   const Value access = access_to_have(arguments.access);
   ask_hub(arguments.caller, [&](Client& hub) {
     hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
-      syncer.set_access(url, access, 0, std::move(done));
+      syncer.calls().set_access(url, access, 0, std::move(done));
     });
     print_hub_warnings(hub, url, access);
   });
@@ -147,7 +147,7 @@ int run(const Event& arguments) {
   ask_hub(arguments.caller, [&](Client& hub) {
     (void)hub.subscribe(url);
     hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
-      syncer.send_event(url, arguments.name, value, std::move(done));
+      syncer.calls().send_event(url, arguments.name, value, std::move(done));
     });
   });
   return kDone;

@@ -42,7 +42,7 @@ class BulkMigration final : public BulkRun {
 
   /// Thread: the syncer's executor.
   void migrate_unless_newer(sync::Syncer& syncer, std::size_t index, const Report& report) {
-    syncer.describe(
+    syncer.calls().describe(
         objects_[index].url, [this, &syncer, index, report](const Result<Value>& about) {
           if (!about.ok())
             return report([this, index, about] { return finish(index, about.error()); });
@@ -61,10 +61,10 @@ class BulkMigration final : public BulkRun {
     bus::SetSchema request = request_;
     request.url = objects_[index].url;
     request.if_epoch = if_epoch;
-    syncer.set_schema(std::move(request),
-                      [this, index, report](const Result<SetSchemaResult>& result) {
-                        report([this, index, result] { return finish(index, result); });
-                      });
+    syncer.calls().set_schema(std::move(request),
+                              [this, index, report](const Result<SetSchemaResult>& result) {
+                                report([this, index, result] { return finish(index, result); });
+                              });
   }
 
   Result<void> skip() {

@@ -1,29 +1,28 @@
 syncline_layer(sync SOURCES
   absent_parts.cpp
-  closed_copies.cpp
   copy_index.cpp
   flushes.cpp
+  hub_calls.cpp
   link.cpp
-  losses.cpp
   pending_creation.cpp
   rejected_entries.cpp
+  rejected_work.cpp
   replica.cpp
   replica_lifecycle.cpp
   replica_store.cpp
   requests.cpp
+  session.cpp
+  sign_out.cpp
   status_watch.cpp
   strict_operations.cpp
   syncer.cpp
-  syncer_kept.cpp
-  syncer_local.cpp
-  syncer_objects.cpp
-  syncer_open.cpp
-  syncer_talks.cpp
   talk.cpp
   talks.cpp
   token_subject.cpp
   value_updates.cpp
   write_rights.cpp
+  copies/copies.cpp
+  copies/opening.cpp
   files/transfer_window.cpp
   files/transfers.cpp
   lists/hub_page.cpp

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sync/copies/copies.hpp"
+
 namespace syncline::sync {
 namespace {
 
@@ -13,18 +15,17 @@ bool awaited(const Replica& replica, std::uint64_t made) {
 
 }  // namespace
 
-void Flushes::add(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done) {
+void Flushes::add(const Copies& copies, Done<void> done) {
   Flush flush{.targets = {}, .done = std::move(done)};
-  for (const auto& [url, replica] : replicas)
+  for (const auto& replica : copies.replicas())
     if (awaited(*replica, replica->edits().made()))
       flush.targets.emplace_back(replica, replica->edits().made());
   flushes_.push_back(std::move(flush));
   finish_later();
 }
 
-void Flushes::add_save(const std::map<std::string, std::shared_ptr<Replica>>& replicas,
-                       Callback done) {
-  add(replicas, std::move(done));
+void Flushes::add_save(const Copies& copies, Done<void> done) {
+  add(copies, std::move(done));
   flushes_.back().is_save = true;
 }
 
@@ -81,14 +82,14 @@ void Flushes::give_up_later(std::list<Flush>::iterator flush, std::optional<std:
     if (const auto replica = waiting.lock();
         replica &&
         (replica->edits().outbox().in_flight() > 0 ||
-         (!replica->confirmed() && connection_().is_busy)) &&
-        (!seq || replica->seq() > *seq || connection_().is_busy)) {
+         (!replica->confirmed() && session_.link().busy())) &&
+        (!seq || replica->seq() > *seq || session_.link().busy())) {
       made = std::min(made, replica->edits().made());
       return give_up_later(flush, replica->seq());
     }
-    const Callback give_up = std::move(flush->done);
+    const Done<void> give_up = std::move(flush->done);
     flushes_.erase(flush);
-    const Error* const down = connection_().down;
+    const Error* const down = session_.down();
     give_up(Error(Code::kTimeout, "what was written is not acknowledged" +
                                       (down != nullptr ? ": " + down->message() : "")));
   });
@@ -108,16 +109,16 @@ void Flushes::finish() {
   std::list<Flush> done;
   for (auto flush = flushes_.begin(); flush != flushes_.end();) {
     const auto next = std::next(flush);
-    if (connection_().hopeless != nullptr || flush->settled())
+    if (session_.hopeless() != nullptr || flush->settled())
       done.splice(done.end(), flushes_, flush);
     flush = next;
   }
   for (Flush& flush : done) {
     flush.timeout.reset();
-    if (!flush.settled()) flush.failed = *connection_().hopeless;
+    if (!flush.settled()) flush.failed = *session_.hopeless();
     flush.done(flush.failed ? Result<void>(*flush.failed) : Result<void>());
   }
-  std::vector<std::pair<Callback, Result<void>>> told;
+  std::vector<std::pair<Done<void>, Result<void>>> told;
   std::erase_if(catching_up_, [&](const CatchUp& waiting) {
     const std::optional<Result<void>> result = outcome(waiting);
     if (result) told.emplace_back(waiting.done, *result);
@@ -127,8 +128,8 @@ void Flushes::finish() {
 }
 
 std::optional<Result<void>> Flushes::outcome(const CatchUp& waiting) const {
-  if (const Error* const down = connection_().down) return *down;
-  if (!connection_().is_up) return std::nullopt;
+  if (const Error* const down = session_.down()) return *down;
+  if (!session_.link().up()) return std::nullopt;
   if (!waiting.replica)
     return Error(Code::kNotFound, "unfollowed", waiting.url + " is not followed here");
   const Result<bool> in_step = waiting.replica->in_step(waiting.made);

@@ -1,9 +1,7 @@
 // Flushes: the calls of one syncer that wait for its replicas to settle or to catch up.
 #pragma once
 
-#include <functional>
 #include <list>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,25 +9,19 @@
 
 #include "base/callback_scope.hpp"
 #include "sync/replica.hpp"
+#include "sync/session.hpp"
 
 namespace syncline::sync {
+
+class Copies;
 
 /// Identity. Thread: its syncer's executor.
 class Flushes {
  public:
-  using Callback = std::function<void(Result<void>)>;
-  struct Connection {
-    bool is_up = false;
-    bool is_busy = false;
-    /// Why it is down, and why it will stay so. Either may be null.
-    const Error* down = nullptr;
-    const Error* hopeless = nullptr;
-  };
-
   /// Waits until replicas have settled as many changes as they had made when it began.
   struct Flush {
     std::vector<std::pair<std::weak_ptr<Replica>, std::uint64_t>> targets;
-    Callback done;
+    Done<void> done;
     /// Ends where the host cannot be reached: what it lacks is kept.
     bool leaves = false;
     /// Ends when the host cannot store one of the targets.
@@ -45,16 +37,15 @@ class Flushes {
     std::string url;
     std::shared_ptr<Replica> replica;
     std::uint64_t made = 0;
-    Callback done;
+    Done<void> done;
   };
 
-  Flushes(Executor& executor, std::function<Connection()> connection)
-      : executor_(executor), connection_(std::move(connection)) {}
+  Flushes(Executor& executor, const Session& session) : executor_(executor), session_(session) {}
 
-  /// Waits for the changes that `replicas` have made so far.
-  void add(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done);
+  /// Waits for the changes that all copies have made so far.
+  void add(const Copies& copies, Done<void> done);
   /// The same, but it fails at on_storage_error().
-  void add_save(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done);
+  void add_save(const Copies& copies, Done<void> done);
   /// Fails the saves that wait for `url`, in a later turn.
   void on_storage_error(const std::string& url);
   /// Waits for one replica. Fails with kTimeout if that makes no progress.
@@ -74,7 +65,7 @@ class Flushes {
   std::optional<Result<void>> outcome(const CatchUp& waiting) const;
 
   Executor& executor_;
-  const std::function<Connection()> connection_;
+  const Session& session_;
   std::list<Flush> flushes_;
   std::vector<CatchUp> catching_up_;
   bool finish_posted_ = false;

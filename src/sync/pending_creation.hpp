@@ -35,7 +35,7 @@ class PendingCreation {
   // Each of these REQUIRES: is_open().
   /// The object's initial state.
   const SharedBytes& first() const { return first_; }
-  /// Whether any object at the URL will do, as for Syncer::open().
+  /// Whether any object at the URL will do, as for Copies::open().
   bool merges() const { return creation_.merges(); }
   /// Whether it is of an open() that must not merge into a room that is open to all.
   bool restricts() const { return merges() && bus::restricts(creation_.access); }

@@ -85,14 +85,14 @@ Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt:
     : context_(&context),
       url_(std::move(url)),
       rights_(context.identity()),
-      app_version_(context.options().app_version),
+      app_version_(context.options().link.app_version),
       schema_app_version_(app_version_),
       edits_(
           std::move(journal), [this] { return facts(); }, [this] { pump(); }),
       resolver_(context.options().on_conflict) {
   live_ = std::make_shared<object::LiveObject>(url_, context.identity(), std::move(doc),
                                                &context.executor(), this);
-  if (context.options().merges_when_slow) edits_.always_squash();
+  if (context.options().merge_when_slow) edits_.always_squash();
 }
 
 Replica::~Replica() { detach(); }
@@ -155,7 +155,7 @@ void Replica::created(const bus::Created& created, bool lacks) {
 bool Replica::select(Value only) {
   if (only == selection_.wanted) return false;
   // The program may rely on the whole of a stored copy while it is offline.
-  if (!empty_ && context_->has_data_file() && selection_.wanted.is_null() &&
+  if (!empty_ && context_->options().has_data_file() && selection_.wanted.is_null() &&
       selection_.held.is_null())
     return false;
   selection_.wanted = std::move(only);

@@ -21,6 +21,7 @@
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
+#include "sync/options.hpp"
 #include "sync/pending_creation.hpp"
 #include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/conflict_resolver.hpp"
@@ -30,23 +31,10 @@
 #include "sync/selection.hpp"
 #include "sync/tuning.hpp"
 #include "sync/write_rights.hpp"
-#include "syncline/conflict.hpp"
 
 namespace syncline::sync {
 
 class Replica;
-
-/// The options of a syncer that apply to each of its replicas.
-struct ReplicaOptions {
-  content::TypedForms typed_forms = content::TypedForms::kKinds;
-  bool has_strict_lists = false;
-  bool merges_when_slow = false;
-  /// False if journals are only in memory.
-  bool has_data_file = false;
-  std::uint64_t app_version = 0;
-  /// May be empty.
-  ConflictHook on_conflict = {};
-};
 
 /// What a replica needs of its syncer.
 class ReplicaContext {
@@ -54,7 +42,7 @@ class ReplicaContext {
   virtual ~ReplicaContext() = default;
   virtual Executor& executor() = 0;
   virtual Random& random() = 0;
-  virtual const ReplicaOptions& options() const = 0;
+  virtual const Options& options() const = 0;
   virtual const std::string& identity() const = 0;
   /// What its token says it grants on an object; kNone also without one.
   virtual access::Role role_on(const std::string& url) const = 0;
@@ -86,8 +74,6 @@ class ReplicaContext {
 
   // For replicas with a journal.
   virtual std::int64_t wall_ms() const = 0;
-  /// Whether the journals outlast the process.
-  virtual bool has_data_file() const = 0;
   /// Whether a copy of the object is followed here.
   virtual bool follows(const std::string& url) const = 0;
   /// Whether it has a copy here, which may be closed.
@@ -108,6 +94,7 @@ class ReplicaContext {
 std::string changes_text(std::uint64_t count);
 /// Returns the error that ends an object when its program unsubscribes.
 Error unsubscribed_error(const std::string& url);
+inline Error deleted_error(const std::string& url) { return {Code::kGone, url + " was deleted"}; }
 
 /// Identity. Thread: its syncer's executor.
 class Replica final : public object::LiveObjectEvents,
@@ -127,7 +114,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Whether it has ended, but its copy and queue stay in the data file for a newer program.
   bool awaits_upgrade() const {
     return ended_ && ended_->reason() == bus::kUpgradeRequired && context_ != nullptr &&
-           context_->options().has_data_file;
+           context_->options().has_data_file();
   }
 
   const PendingEdits& edits() const { return edits_; }
@@ -240,8 +227,10 @@ class Replica final : public object::LiveObjectEvents,
   bool may_deny_edits() const override { return rights_.may_deny_edits(); }
   bool is_partial_copy() const override { return is_partial_; }
   bool may_lack_part_of(const content::TreeTouch& member) const override;
-  content::TypedForms typed_forms() const override { return context_->options().typed_forms; }
-  bool has_strict_lists() const override { return context_->options().has_strict_lists; }
+  content::TypedForms typed_forms() const override {
+    return static_cast<content::TypedForms>(context_->options().typed_forms);
+  }
+  bool has_strict_lists() const override { return context_->options().strict_lists; }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

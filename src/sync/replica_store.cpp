@@ -7,7 +7,7 @@
 #include "base/log.hpp"
 #include "encoding/lib0.hpp"
 #include "storage/contents.hpp"
-#include "sync/damaged_copy.hpp"
+#include "sync/copies/damaged_copy.hpp"
 #include "sync/offline/record_table.hpp"
 #include "sync/tuning.hpp"
 

@@ -9,7 +9,8 @@ namespace syncline::sync {
 SyncStatus StatusWatch::current() const {
   const std::set<std::string> requested = requests_.unsent_urls();
   SyncStatus status{requested.size(), rejected_.size() + requests_.rejected().size()};
-  for (const auto& [url, replica] : replicas_) {
+  for (const auto& replica : copies_.replicas()) {
+    const std::string& url = replica->url();
     // A held copy and its files wait for a decision, and not for the hub.
     if (replica->resolver().held())
       status.unsent -= requested.count(url);

@@ -2,14 +2,11 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <memory>
-#include <string>
 
 #include "base/callback_scope.hpp"
+#include "sync/copies/copies.hpp"
 #include "sync/offline/stored_requests.hpp"
 #include "sync/rejected_entries.hpp"
-#include "sync/replica.hpp"
 #include "syncline/sync_status.hpp"
 
 namespace syncline::sync {
@@ -18,12 +15,10 @@ namespace syncline::sync {
 /// Identity. Thread: its syncer's executor.
 class StatusWatch {
  public:
-  using Replicas = std::map<std::string, std::shared_ptr<Replica>>;
-
   /// All must outlive it.
-  StatusWatch(Executor& executor, const Replicas& replicas, const RejectedEntries& rejected,
+  StatusWatch(Executor& executor, const Copies& copies, const RejectedEntries& rejected,
               const StoredRequests& requests)
-      : executor_(executor), replicas_(replicas), rejected_(rejected), requests_(requests) {}
+      : executor_(executor), copies_(copies), rejected_(rejected), requests_(requests) {}
 
   SyncStatus current() const;
   /// Calls `listener` in a later turn, and then whenever the status may have changed. It replaces
@@ -39,7 +34,7 @@ class StatusWatch {
   void report();
 
   Executor& executor_;
-  const Replicas& replicas_;
+  const Copies& copies_;
   const RejectedEntries& rejected_;
   const StoredRequests& requests_;
   std::function<void(const SyncStatus&)> listener_;

@@ -1,5 +1,3 @@
-// The syncer's switchboard: requests to the host, answers to whoever asked, everything else to the
-// replica it is about.
 #include "sync/syncer.hpp"
 
 #include <algorithm>
@@ -7,7 +5,6 @@
 
 #include "base/log.hpp"
 #include "bus/grants.hpp"
-#include "sync/own_url.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -28,18 +25,6 @@ bool is_storage_error(const bus::Body& body) {
   return says_so(std::get_if<bus::Unsubscribed>(&body)) ||
          says_so(std::get_if<bus::UpdateRefused>(&body)) ||
          says_so(std::get_if<bus::Refused>(&body));
-}
-
-bool is_being_created(const Replica& replica) {
-  return (!replica.confirmed() || replica.creation().is_joining()) && !replica.resolver().held() &&
-         !replica.ended();
-}
-
-/// Returns nothing if the object at the replica's URL is the one that the program means.
-std::optional<Error> why_not_created(const Replica& replica) {
-  if (replica.ended()) return replica.ended();
-  return replica.confirmed() || replica.creation().merges() ? std::nullopt
-                                                            : replica.resolver().held();
 }
 
 /// What a host answers that does not want the message.
@@ -83,134 +68,126 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
     : executor_(executor),
       clock_(clock),
       random_(random),
-      identity_(options.link.identity),
       options_(std::move(options)),
-      replica_options_{.typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
-                       .has_strict_lists = options_.strict_lists,
-                       .merges_when_slow = options_.merge_when_slow,
-                       .has_data_file = has_data_file(),
-                       .app_version = options_.link.app_version,
-                       .on_conflict = options_.on_conflict},
       store_(options_.storage == nullptr
                  ? nullptr
                  : std::make_unique<ReplicaStore>(
                        JournalPorts{executor, clock, *options_.storage, options_.storage_hooks},
                        options_.load_on_demand)),
-      requests_(
-          executor, clock, [this](const bus::Body& body) { send_request(body); },
-          [this] { return link_.busy(); }),
-      link_(executor, clock, random, connector, options_.link, *this),
-      closed_(store_ ? std::make_unique<ClosedCopies>(context(), *store_, replicas_) : nullptr),
-      talks_(context(), clock),
-      flushes_(executor, [this] {
-        return Flushes::Connection{.is_up = link_.up(),
-                                   .is_busy = link_.busy(),
-                                   .down = down_ ? &*down_ : nullptr,
-                                   .hopeless = hopeless()};
-      }) {
-  if (options_.storage != nullptr) {
-    open_store();
-  } else {
-    opened({});
-  }
+      session_(executor, clock, random, connector, options_.link, *this,
+               {.send = std::bind_front(&Syncer::send_request, this),
+                .awaited_creation = std::bind_front(&Copies::awaited_creation, &copies_)}),
+      copies_({options_, *this, session_, store_.get(), flushes_, talks_, local_, status_}),
+      talks_(*this, clock),
+      flushes_(executor, session_),
+      transfers_(executor, std::bind_front(&Syncer::request_file, this)),
+      memory_(executor),
+      local_({.context = *this,
+              .session = session_,
+              .copies = copies_,
+              .storage = {executor, clock, store_ ? *options_.storage : memory_,
+                          options_.storage_hooks, !store_},
+              .options = options_,
+              .status = status_},
+             transfers_),
+      status_(executor, copies_, rejected_entries_, local_.requests()),
+      lists_(executor, local_),
+      calls_(*this, session_, copies_),
+      rejected_work_(*this, session_, copies_, local_.requests(), status_),
+      sign_out_(clock, session_, copies_, local_, rejected_work_) {
+  copies_.start();
 }
 
 Syncer::~Syncer() {
-  scope_.close();
-  link_.stop();
-  for (const auto& [url, replica] : replicas_) replica->detach();
-  for (const auto& replica : ended_) replica->detach();
+  session_.scope().close();
+  session_.link().stop();
+  copies_.detach();
   const Error ended(Code::kUnavailable, "the syncer was destroyed");
   local_.close(ended);
-  if (closed_) closed_->fail_all(ended);
   lists_.close(ended);
   transfers_.fail_all(ended);
-  requests_.fail_all(ended);
+  session_.requests().fail_all(ended);
   flushes_.close(ended);
-  for (auto& [url, creating] : std::exchange(creating_, {})) {
-    creating.done(ended);
-    for (const Done<Object>& done : creating.subscribing) done(ended);
-  }
-  for (const Done<void>& waiting : std::exchange(waiting_, {})) waiting(ended);
-  end_attempt_waits();
+  copies_.fail_all(ended);
+  session_.end_attempt_waits();
 }
 
-void Syncer::abandon() {
-  std::vector<Object> objects;
-  for (const auto& [url, replica] : replicas_) objects.push_back(replica->live());
-  for (const auto& replica : ended_) objects.push_back(replica->live());
-  for (const Object& object : objects) object->abandon();
+Talk& Syncer::talk(const std::string& url) {
+  const auto known = copies_.replica(url);
+  return talks_.get(url, known ? known->channel() : 0);
 }
 
 std::map<std::string, std::size_t> Syncer::unacknowledged() const {
   std::map<std::string, std::size_t> counts;
-  for (const auto& [url, replica] : replicas_)
-    if (const std::size_t count = replica->live()->unacknowledged()) counts.emplace(url, count);
+  for (const auto& replica : copies_.replicas())
+    if (const std::size_t count = replica->live()->unacknowledged())
+      counts.emplace(replica->url(), count);
   for (const std::string& url : local_.requests().unsent_urls()) ++counts[url];
   return counts;
+}
+
+void Syncer::flush(Done<void> done) {
+  for (const auto& replica : copies_.replicas())
+    if (replica->has_unsent()) replica->ask_for_grant();
+  if (session_.hopeless() != nullptr && local_.requests().unsent_count() > 0)
+    return session_.fail_later(done, *session_.hopeless());
+  // A rejected deletion brings its copy's edits back, so these come second.
+  local_.requests().flush(on_success([this, done] { flushes_.add(copies_, done); }, done));
 }
 
 // ---- the link ----
 
 void Syncer::reconnect(Done<void> done) {
-  when_ready([this, done = std::move(done)](const Result<void>& ready) {
-    if (!ready.ok()) return done(ready);
-    if (final_) return done(*final_);
-    if (std::ranges::any_of(replicas_, [](const auto& one) { return one.second->lacks_grant(); }))
+  const auto await_rights = [this, done] {
+    const auto left = std::make_shared<std::vector<std::shared_ptr<Replica>>>();
+    for (const auto& replica : copies_.replicas()) {
+      replica->ask_for_grant();
+      left->push_back(replica);
+    }
+    await_each(flushes_, session_.link(), left, done);
+  };
+  const auto start = [this, await_rights, done] {
+    if (session_.ended() != nullptr) return done(*session_.ended());
+    if (std::ranges::any_of(copies_.replicas(), &Replica::lacks_grant))
       grant_timer_ = executor_.after(tuning::kCachedDenial, [this] {
-        for (const auto& [url, replica] : replicas_) replica->ask_for_grant();
+        for (const auto& replica : copies_.replicas()) replica->ask_for_grant();
       });
-    link_.reconnect([this, done](const Result<void>& accepted) {
-      accepted.ok() ? await_subscriptions(done) : done(accepted);
-    });
-  });
-}
-
-void Syncer::await_subscriptions(Done<void> done) {
-  const auto left = std::make_shared<std::vector<std::shared_ptr<Replica>>>();
-  for (const auto& [url, replica] : replicas_) {
-    replica->ask_for_grant();
-    left->push_back(replica);
-  }
-  await_each(flushes_, link_, left, std::move(done));
+    session_.link().reconnect(on_success(await_rights, done));
+  };
+  copies_.when_ready(on_success(start, std::move(done)));
 }
 
 void Syncer::on_up(const bus::Welcome& welcome) {
   trace(true, bus::Hello{});
   trace(false, welcome);
-  down_.reset();
-  if (store_) store_->note_subject(link_.subject());
+  session_.set_down(std::nullopt);
+  if (store_) store_->note_subject(session_.link().subject());
   if (options_.hooks.on_connection) options_.hooks.on_connection(nullptr);
-  requests_.on_up();
-  // Subscribing calls nobody back, so the map stays as it is.
-  for (const auto& [url, replica] : replicas_) replica->on_up();
+  session_.requests().on_up();
+  // Subscribing calls nobody back, so the replicas stay as they are.
+  for (const auto& replica : copies_.replicas()) replica->on_up();
   lists_.on_up();
   local_.requests().on_up();
-  end_attempt_waits();
+  session_.end_attempt_waits();
   flushes_.finish_later();
 }
 
 void Syncer::on_down(const Error& why, bool final) {
   channels_.clear();
   talks_.on_down();
-  for (const auto& [url, replica] : replicas_) replica->on_down();
-  // Who keeps objects goes on with them.
-  if (final) final_ = why;
-  down_ = why;
+  for (const auto& replica : copies_.replicas()) replica->on_down();
+  if (final) session_.set_ended(why);
+  session_.set_down(why);
   flushes_.on_down();
-  if (closed_) closed_->unload_later();
-  while (!creating_.empty()) create_offline(creating_.begin()->first);
+  copies_.on_down();
   if (options_.hooks.on_connection) options_.hooks.on_connection(&why);
   lists_.on_down(why);
-  transfers_.fail_all(hopeless() != nullptr || !options_.wait_for_host ? why
-                                                                       : offline_for_files(why));
-  if (hopeless() != nullptr || !options_.wait_for_host) {
-    requests_.fail_all(why);
-  } else {
-    requests_.on_down(why);
-  }
-  if (hopeless() != nullptr) local_.requests().fail_waits(why);
-  end_attempt_waits();
+  const bool is_hopeless = session_.hopeless() != nullptr;
+  const bool waits = !is_hopeless && options_.wait_for_host;
+  transfers_.fail_all(waits ? offline_for_files(why) : why);
+  waits ? session_.requests().on_down(why) : session_.requests().fail_all(why);
+  if (is_hopeless) local_.requests().fail_waits(why);
+  session_.end_attempt_waits();
 }
 
 void Syncer::on_sent() {
@@ -246,30 +223,33 @@ void Syncer::on_body(bus::Body body) {
   } else if (id == 0) {
     to_replica(body);
   } else if (std::holds_alternative<bus::Provisional>(body)) {
-    requests_.prolong(id);
+    session_.requests().prolong(id);
   } else {
     on_answer(std::move(body));
   }
 }
 
 void Syncer::on_answer(bus::Body body) {
-  if (auto* subscribed = std::get_if<bus::Subscribed>(&body)) load_first_state(*subscribed);
   bus::Channel opened = 0;
-  if (const auto* subscribed = std::get_if<bus::Subscribed>(&body)) opened = subscribed->channel;
+  Handle preloaded;
+  if (const auto* subscribed = std::get_if<bus::Subscribed>(&body)) {
+    opened = subscribed->channel;
+    preloaded = copies_.preload(*subscribed);
+  }
   if (const auto* created = std::get_if<bus::Created>(&body)) opened = created->channel;
-  const auto* asked = std::get_if<bus::Subscribe>(requests_.find(bus::request_of(body)));
-  const auto known = asked != nullptr && asked->live ? replica(asked->url) : nullptr;
+  const auto* asked = std::get_if<bus::Subscribe>(session_.requests().find(bus::request_of(body)));
+  const auto known = asked != nullptr && asked->live ? copies_.replica(asked->url) : nullptr;
   const bool displaced = known && known->listens();
   // Only replicas and stored deletions see this reason. Programs get "not_found".
-  const auto* described = std::get_if<bus::Describe>(requests_.find(bus::request_of(body)));
+  const auto* described =
+      std::get_if<bus::Describe>(session_.requests().find(bus::request_of(body)));
   const bool is_own =
       known || (described != nullptr && local_.requests().has_deletion(described->url));
   if (auto* refused = std::get_if<bus::Refused>(&body); is_own && refused != nullptr &&
                                                         refused->code == Code::kNotFound &&
                                                         refused->rule == bus::kGrantRule)
     refused->reason = bus::kNoGrant;
-  requests_.answer(std::move(body));
-  loaded_ = {};
+  session_.requests().answer(std::move(body));
   // Whoever asked has given up the request, or the object, meanwhile.
   if (opened != 0 && !channels_.contains(opened)) send(bus::Unsubscribe{.channel = opened});
   // Granted or not, a subscription ends the one before without a word: also that of a copy which
@@ -305,10 +285,9 @@ void Syncer::to_replica(const bus::Body& body) {
   } else if (const auto* unsubscribed = std::get_if<bus::Unsubscribed>(&body)) {
     hand(*unsubscribed, &Replica::on_unsubscribed);
   } else if (const auto* deleted = std::get_if<bus::Deleted>(&body)) {
-    if (const auto replica = find(deleted->channel))
-      replica->end({Code::kGone, replica->url() + " was deleted"});
+    if (const auto replica = find(deleted->channel)) replica->end(deleted_error(replica->url()));
   } else {
-    talks_.deliver(url_of(body), body, link_.host_clock());
+    talks_.deliver(url_of(body), body, session_.link().host_clock());
   }
 }
 
@@ -317,20 +296,21 @@ void Syncer::to_replica(const bus::Body& body) {
 bool Syncer::may_send(Replica& replica) {
   const bool is_slow = options_.merge_when_slow && !is_releasing_ &&
                        replica.edits().outbox().in_flight_since(clock_.now() - tuning::kSlowAck);
-  if (!is_slow && link_.up() && link_.queued_bytes() < tuning::kSendAheadBytes) return true;
+  if (!is_slow && session_.link().up() && session_.link().queued_bytes() < tuning::kSendAheadBytes)
+    return true;
   held_back_.insert_or_assign(replica.url(), replica.weak_from_this());
   return false;
 }
 
 void Syncer::send(const bus::Body& body) {
-  if (!link_.up()) return;
+  if (!session_.link().up()) return;
   if (options_.merge_when_slow &&
       (bus::request_of(body) != 0 || std::holds_alternative<bus::Answer>(body))) {
     is_releasing_ = true;
     on_sent();
     is_releasing_ = false;
   }
-  if (link_.send(body)) return trace(true, body);
+  if (session_.link().send(body)) return trace(true, body);
   if (const auto* answer = std::get_if<bus::Answer>(&body)) {
     // Whoever asked waits.
     return send(bus::Answer{.channel = answer->channel,
@@ -342,7 +322,7 @@ void Syncer::send(const bus::Body& body) {
                             .message = "the result exceeds the hub's message size limit"});
   }
   // The host would end the connection, and hear the same on the next. So its answer is given here.
-  later([this, refusal = refusal_of(body, too_large(url_of(body)))] { on_body(refusal); });
+  session_.later([this, refusal = refusal_of(body, too_large(url_of(body)))] { on_body(refusal); });
 }
 
 /// A deadline is on this syncer's clock until it is sent.
@@ -351,120 +331,27 @@ void Syncer::send_request(const bus::Body& body) {
   if (call == nullptr || call->deadline_ms == 0) return send(body);
   const Duration deadline = std::chrono::milliseconds(call->deadline_ms);
   if (clock_.now() >= deadline)
-    return later([this, refusal = refusal_of(body, bus::missed_deadline())] { on_body(refusal); });
+    return session_.later(
+        [this, refusal = refusal_of(body, bus::missed_deadline())] { on_body(refusal); });
   bus::Execute sent = *call;
-  sent.deadline_ms = link_.host_clock().earliest_at(deadline);
+  sent.deadline_ms = session_.link().host_clock().earliest_at(deadline);
   send(sent);
 }
 
 void Syncer::request_file(bus::File request, Requests::Done done) {
-  if (down_)
-    return later(
-        [done = std::move(done),
-         error = hopeless() != nullptr ? *down_ : offline_for_files(*down_)] { done(error); });
+  if (const Error* const down = session_.down())
+    return session_.fail_later(done,
+                               session_.hopeless() != nullptr ? *down : offline_for_files(*down));
   const std::string url = request.url;
-  once_shared(url, [this, request = std::move(request),
-                    done = std::move(done)](const Result<void>& shared) {
-    shared.ok() ? this->request(request, Repeat::kNo, done) : done(shared.error());
-  });
-}
-
-void Syncer::withdrawably(std::shared_ptr<Withdrawal> withdrawal, FunctionRef<void()> start) {
-  withdrawal_.swap(withdrawal);
-  const Handle restore([&] { withdrawal_ = std::move(withdrawal); });
-  start();
-}
-
-Done<void> Syncer::withdrawable(Done<void> next) {
-  const std::shared_ptr<Withdrawal> withdrawal = std::move(withdrawal_);
-  if (!withdrawal) return next;
-  const auto once = std::make_shared<Done<void>>(std::move(next));
-  withdrawal->arm([weak = std::weak_ptr(once)](const Error& why) {
-    if (const auto waiting = weak.lock()) std::exchange(*waiting, nullptr)(why);
-  });
-  return [this, withdrawal, once](const Result<void>& result) {
-    const Done<void> step = std::exchange(*once, nullptr);
-    if (!step) return;
-    withdrawal->disarm();
-    withdrawably(withdrawal, [&] { step(result); });
+  auto send = [this, request = std::move(request), done] {
+    session_.request(request, Repeat::kNo, done);
   };
-}
-
-void Syncer::request_for_caller(bus::Body body, Repeat repeat, Requests::Done done) {
-  if (hopeless() != nullptr) return request(std::move(body), repeat, std::move(done));
-  std::string held_by;
-  if (const std::string* const url = store_ ? bus::url_in(body) : nullptr) {
-    const Result<std::string> canonical = own_url(*url, identity_);
-    const auto known = canonical.ok() ? replica(*canonical) : nullptr;
-    if (known && is_being_created(*known)) held_by = *canonical;
-  }
-  requests_.add(std::move(body), repeat, std::move(done), std::move(withdrawal_), held_by);
-}
-
-void Syncer::request(bus::Body body, Repeat repeat, Requests::Done done) {
-  if (const Error* why = hopeless()) {
-    later([done, error = *why] { done(error); });
-    return;
-  }
-  requests_.add(std::move(body), repeat, std::move(done));
-}
-
-const Error* Syncer::hopeless() const {
-  if (final_) return &*final_;
-  const bool revoked = down_ && down_->code() == Code::kUnauthenticated && !options_.link.new_token;
-  return revoked ? &*down_ : nullptr;
-}
-
-void Syncer::once_shared(const std::string& url, Done<void> then) {
-  const Result<std::string> canonical = own_url(url, identity_);
-  const auto known = canonical.ok() ? replica(*canonical) : nullptr;
-  if (!known || known->confirmed()) return then({});
-  if (known->resolver().held())
-    return later([then, error = *known->resolver().held()] { then(error); });
-  flushes_.add_with_timeout(
-      {.targets = {{known, 0}},
-       .done = withdrawable([this, url, known, then](const Result<void>& done) {
-         if (!done.ok()) return then(done);
-         // Whoever made it was told that it cannot be.
-         known->ended() ? then(*known->ended()) : once_shared(url, then);
-       })});
-}
-
-void Syncer::request_of_shared(bus::Body body, Repeat repeat, Done<void> done) {
-  const std::string url = url_of(body);
-  once_shared(url, [this, body = std::move(body), repeat, done](const Result<void>& shared) {
-    shared.ok() ? request_done(body, repeat, done) : done(shared);
-  });
-}
-
-Done<void> Syncer::once_in_force(const std::string& url, Done<void> done) {
-  return [this, url, done = std::move(done)](const Result<void>& result) {
-    const Result<std::string> canonical = own_url(url, identity_);
-    if (!result.ok() || !canonical.ok() || !follows(*canonical)) return done(result);
-    // `changed` follows `done`, where anything has changed: it is here before any later answer.
-    request(bus::Describe{.url = url}, Repeat::kNo, [done](const Result<Answer>&) { done({}); });
-  };
-}
-
-void Syncer::request_done(bus::Body body, Repeat repeat, Done<void> done) {
-  request_for_caller(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
-    const Result<bus::Done> finished = expect<bus::Done>(std::move(answer));
-    done(finished.ok() ? Result<void>() : Result<void>(finished.error()));
-  });
-}
-
-void Syncer::request_value(bus::Body body, Repeat repeat, Done<Value> done) {
-  request_for_caller(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
-    if (answer.ok() && std::holds_alternative<bus::Done>(answer->body)) return done(Value());
-    Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
-    if (!reply.ok()) return done(reply.error());
-    done(std::move(reply->value));
-  });
+  copies_.once_shared(url, on_success(std::move(send), std::move(done)));
 }
 
 void Syncer::give_up_connection(const std::string& why) {
   log::warning("sync", why + "; reconnecting");
-  link_.restart(why);
+  session_.link().restart(why);
 }
 
 void Syncer::on_open(Replica& replica, bus::Channel channel) {
@@ -488,10 +375,8 @@ void Syncer::on_queued(Replica& replica) {
 void Syncer::on_settled(Replica& replica) {
   local_.requests().on_settled(replica);
   local_.copies().touch(replica.url());
-  if (!is_being_created(replica)) requests_.release(replica.url(), why_not_created(replica));
-  flushes_.finish_later();
+  copies_.on_settled(replica);
   status_.touch();
-  if (closed_) closed_->unload_later();
 }
 
 void Syncer::on_rejected(Replica& replica, const Error& error) {
@@ -503,44 +388,23 @@ void Syncer::on_violation(Replica& replica, const Error& error) {
   if (options_.hooks.on_violation) options_.hooks.on_violation(replica.url(), error);
 }
 
+void Syncer::on_renamed(Replica& replica, const std::string& from) {
+  copies_.on_renamed(replica, from);
+  talks_.rename(from, replica.url());
+  local_.requests().on_renamed(from, replica.url());
+  local_.copies().forget(from);
+  local_.copies().touch(replica.url(), LocalCopies::Change::kLocal);
+}
+
 void Syncer::on_ended(Replica& replica) {
   const auto self = replica.shared_from_this();
-  leaving_.erase(&replica);
   status_.touch();
-  // One that awaits an upgrade keeps its URL, so that no new copy replaces its stored queue.
-  if (!replica.awaits_upgrade()) {
-    if (ended_.empty()) later([this] { retire_ended(); });
-    ended_.push_back(self);
-    last_copies_[replica.url()] = replica.live();
-    if (const auto found = replicas_.find(replica.url());
-        found != replicas_.end() && found->second == self) {
-      replicas_.erase(found);
-      on_not_created(replica, *replica.ended());  // Where its create still waits.
-    }
-  }
+  copies_.on_ended(replica);
   local_.on_ended(replica);
   talks_.forget(replica.url());
-  denied_.erase(replica.url());
-  if (replica.ended()->code() == Code::kDenied) denied_.emplace(replica.url(), *replica.ended());
   replica.live()->end(*replica.ended());
   if (options_.hooks.on_ended && replica.ended())
     options_.hooks.on_ended(replica.url(), *replica.ended());
-}
-
-void Syncer::retire_ended() {
-  for (const auto& replica : std::exchange(ended_, {})) replica->live()->retire(*replica->ended());
-  if (last_copies_.size() < sweep_copies_at_) return;
-  std::erase_if(last_copies_, [](const auto& copy) { return copy.second.expired(); });
-  sweep_copies_at_ = 2 * last_copies_.size();
-}
-
-void Syncer::later(std::function<void()> task) {
-  executor_.post(scope_.bind([task = std::move(task)] { task(); }));
-}
-
-std::shared_ptr<Replica> Syncer::replica(const std::string& url) const {
-  const auto found = replicas_.find(url);
-  return found == replicas_.end() ? nullptr : found->second;
 }
 
 void Syncer::trace(bool sent, const bus::Body& body) const {
@@ -555,7 +419,7 @@ std::string Syncer::url_of(const bus::Body& body) const {
     }
   }
   const bus::RequestId request = bus::request_of(body);
-  const bus::Body* asked = request == 0 ? nullptr : requests_.find(request);
+  const bus::Body* asked = request == 0 ? nullptr : session_.requests().find(request);
   const std::string* url = asked == nullptr ? nullptr : bus::url_in(*asked);
   return url == nullptr ? "" : *url;
 }

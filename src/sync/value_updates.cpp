@@ -34,17 +34,18 @@ void ValueUpdates::add(Request request) {
 }
 
 void ValueUpdates::start(const Key& key) {
-  syncer_.catch_up(key.first, 0, scope_.bind([this, key](const Result<void>& caught_up) {
+  syncer_.copies().catch_up(key.first, scope_.bind([this, key](const Result<void>& caught_up) {
     caught_up.ok() ? read(key) : finish(key, caught_up.error());
-  }));
+  }),
+                            0);
 }
 
 void ValueUpdates::read(const Key& key) {
-  syncer_.edit(key.first, {}, {{.op = "get", .pointer = key.second}},
-               scope_.bind([this, key](Result<bus::Edited> read) {
-                 if (!read.ok()) return finish(key, read.error());
-                 write(key, std::move(read->result.results.front()));
-               }));
+  syncer_.calls().edit(key.first, {}, {{.op = "get", .pointer = key.second}},
+                       scope_.bind([this, key](Result<bus::Edited> read) {
+                         if (!read.ok()) return finish(key, read.error());
+                         write(key, std::move(read->result.results.front()));
+                       }));
 }
 
 void ValueUpdates::write(const Key& key, Value before) {
@@ -54,10 +55,11 @@ void ValueUpdates::write(const Key& key, Value before) {
   std::vector<bus::EditOp> ops{{.op = "test", .pointer = pointer, .value = std::move(before)}};
   if (*after) ops.push_back({.op = "set", .pointer = pointer, .value = **std::move(after)});
   ops.push_back({.op = "get", .pointer = pointer});
-  syncer_.edit(url, {}, std::move(ops), scope_.bind([this, key](Result<bus::Edited> edited) {
-    if (edited.ok()) return finish(key, std::move(edited->result.results.back()));
-    edited.error().reason() == bus::kTestFailed ? retry(key) : finish(key, edited.error());
-  }));
+  syncer_.calls().edit(
+      url, {}, std::move(ops), scope_.bind([this, key](Result<bus::Edited> edited) {
+        if (edited.ok()) return finish(key, std::move(edited->result.results.back()));
+        edited.error().reason() == bus::kTestFailed ? retry(key) : finish(key, edited.error());
+      }));
 }
 
 void ValueUpdates::retry(const Key& key) {

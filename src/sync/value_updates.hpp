@@ -29,7 +29,7 @@ class ValueUpdates {
   ValueUpdates(Syncer& syncer, Executor& executor, Clock& clock, Random& random)
       : syncer_(syncer), executor_(executor), clock_(clock), random_(random) {}
 
-  /// Errors: those of Syncer::catch_up() and Syncer::edit(); kTimeout "deadline".
+  /// Errors: those of Copies::catch_up() and HubCalls::edit(); kTimeout "deadline".
   void add(Request request);
 
  private:

@@ -32,6 +32,11 @@ std::function<void(Result<T>)> once(std::function<void(Result<T>)> done) {
   };
 }
 
+template <typename T, typename Start>
+T answer_to(const std::shared_ptr<Runtime>& runtime, Start start) {
+  return ask<T>(runtime, std::move(start)).get(kAnyTime);
+}
+
 }  // namespace
 
 Client::Client(ClientOptions options)
@@ -39,12 +44,12 @@ Client::Client(ClientOptions options)
       refused_(std::make_shared<std::unique_ptr<Error>>()) {
   if (options.identity.empty() && access::has_foreign_subject(options.token))
     options.identity = ask_identity(options.hub, options.route, options.token);
-  sync::Syncer::Options syncer{.link = {.url = sync_url(options.hub),
-                                        .identity = checked_identity(options.identity),
-                                        .token = options.token,
-                                        .app_version = bus::kHighestAppVersion},
-                               .wait_for_host = false,
-                               .hooks = std::move(options.hooks)};
+  sync::Options syncer{.link = {.url = sync_url(options.hub),
+                                .identity = checked_identity(options.identity),
+                                .token = options.token,
+                                .app_version = bus::kHighestAppVersion},
+                       .wait_for_host = false,
+                       .hooks = std::move(options.hooks)};
   syncer.hooks.on_rejected = [refused = refused_, also = std::move(syncer.hooks.on_rejected)](
                                  const std::string& url, const Error& error) {
     *refused = std::make_unique<Error>(error);
@@ -71,37 +76,36 @@ Client::~Client() {
 DataObject Client::create(const std::string& url, const Value& initial,
                           const CreateOptions& options) {
   return created(
-      url, [&](auto done) { syncer_->create(url, initial, request_of(options), std::move(done)); });
+      url, [&](auto done) { syncer_->copies().create(url, initial, request_of(options), done); });
 }
 
 /// Removes the object again if a signal interrupts the call, so that a second attempt finds the URL
 /// free.
 DataObject Client::created(const std::string& url,
-                           const std::function<void(sync::Done<sync::Syncer::Object>)>& start) {
+                           const std::function<void(sync::Done<sync::Object>)>& start) {
   refused_->reset();
   bool interrupted = false;
   std::function<void()> interrupt;
   Handle patience;
   std::optional<adapters::SignalWatch> signals;
-  DataObject object =
-      ask<DataObject>(runtime_, [&](auto done) {
-        const auto answer = once<DataObject>(std::move(done));
-        // The hub may have made it already: its answer is waited for, but not long.
-        interrupt = [&, answer] {
-          patience = runtime_->executor().after(kLastAnswer, [answer] { answer(interruption()); });
-        };
-        signals.emplace(runtime_->executor(), [&](int) {
-          interrupted = true;
-          interrupt();
-        });
-        start(handle(answer));
-      }).get(kAnyTime);
+  DataObject object = answer_to<DataObject>(runtime_, [&](auto done) {
+    const auto answer = once<DataObject>(done);
+    // The hub may have made it already: its answer is waited for, but not long.
+    interrupt = [&, answer] {
+      patience = runtime_->executor().after(kLastAnswer, [answer] { answer(interruption()); });
+    };
+    signals.emplace(runtime_->executor(), [&](int) {
+      interrupted = true;
+      interrupt();
+    });
+    start(handle(answer));
+  });
   try {
-    ask<Unit>(runtime_, [&](auto done) {
-      const auto end = once<Unit>(std::move(done));
+    answer_to<Unit>(runtime_, [&](auto done) {
+      const auto end = once<Unit>(done);
       interrupt = [end] { end(interruption()); };
-      interrupted ? interrupt() : syncer_->catch_up(url, unit(end));
-    }).get(kAnyTime);
+      interrupted ? interrupt() : syncer_->copies().catch_up(url, unit(end));
+    });
     throw_refused();
   } catch (const Error&) {
     signals.reset();
@@ -121,61 +125,51 @@ void Client::throw_refused() {
 }
 
 DataObject Client::subscribe(const std::string& url) {
-  return ask<DataObject>(runtime_,
-                         [&](auto done) { syncer_->subscribe(url, handle(std::move(done))); })
-      .get(kAnyTime);
+  return answer_to<DataObject>(runtime_,
+                               [&](auto done) { syncer_->copies().subscribe(url, handle(done)); });
 }
 
 void Client::remove(const std::string& url) {
-  ask<Unit>(runtime_, [&](auto done) {
-    syncer_->remove(url, unit(std::move(done)));
-  }).get(kAnyTime);
+  answer_to<Unit>(runtime_, [&](auto done) { syncer_->copies().remove(url, unit(done)); });
 }
 
 void Client::request(const std::function<void(sync::Syncer&, sync::Done<void>)>& start) {
-  ask<Unit>(runtime_, [&](auto done) { start(*syncer_, unit(std::move(done))); }).get(kAnyTime);
+  answer_to<Unit>(runtime_, [&](auto done) { start(*syncer_, unit(done)); });
 }
 
 Value Client::execute(const std::string& url, const std::string& method, const Value& parameters) {
-  return ask<Value>(runtime_,
-                    [&](auto done) { syncer_->execute(url, method, parameters, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(
+      runtime_, [&](auto done) { syncer_->calls().execute(url, method, parameters, done); });
 }
 
 Value Client::read(const std::string& url, const bus::Place& place) {
-  return ask<Value>(runtime_, [&](auto done) { syncer_->read(url, place, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(runtime_, [&](auto done) { syncer_->calls().read(url, place, done); });
 }
 
 Value Client::describe(const std::string& url) {
-  return ask<Value>(runtime_, [&](auto done) { syncer_->describe(url, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(runtime_, [&](auto done) { syncer_->calls().describe(url, done); });
 }
 
 Value Client::compact(const std::string& url) {
-  return ask<Value>(runtime_, [&](auto done) { syncer_->compact(url, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(runtime_, [&](auto done) { syncer_->calls().compact(url, done); });
 }
 
 Value Client::history(const std::string& url, const std::string& op, const Value& arguments) {
-  return ask<Value>(runtime_,
-                    [&](auto done) { syncer_->history(url, op, arguments, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(runtime_,
+                          [&](auto done) { syncer_->calls().history(url, op, arguments, done); });
 }
 
 Value Client::query(bus::Body request) {
-  return ask<Value>(runtime_,
-                    [&](auto done) { syncer_->query(std::move(request), std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Value>(runtime_,
+                          [&](auto done) { syncer_->calls().query(std::move(request), done); });
 }
 
 std::vector<bus::Entry> Client::list(const std::string& glob) {
   std::vector<bus::Entry> all;
   for (;;) {
     const std::string after = all.empty() ? std::string() : all.back().url;
-    auto page = ask<std::vector<bus::Entry>>(runtime_, [&](auto done) {
-                  syncer_->list(glob, after, kListPage, std::move(done));
-                }).get(kAnyTime);
+    auto page = answer_to<std::vector<bus::Entry>>(
+        runtime_, [&](auto done) { syncer_->calls().list(glob, after, kListPage, done); });
     if (page.empty()) return all;
     std::move(page.begin(), page.end(), std::back_inserter(all));
   }
@@ -183,13 +177,12 @@ std::vector<bus::Entry> Client::list(const std::string& glob) {
 
 EditResult Client::edit(const std::string& url, const bus::Place& place,
                         std::vector<bus::EditOp> ops) {
-  const auto start = [&](auto done) { syncer_->edit(url, place, std::move(ops), std::move(done)); };
-  return ask<bus::Edited>(runtime_, start).get(kAnyTime).result;
+  const auto start = [&](auto done) { syncer_->calls().edit(url, place, std::move(ops), done); };
+  return answer_to<bus::Edited>(runtime_, start).result;
 }
 
 Bytes Client::fetch(const std::string& url) {
-  return ask<Bytes>(runtime_, [&](auto done) { syncer_->fetch(url, std::move(done)); })
-      .get(kAnyTime);
+  return answer_to<Bytes>(runtime_, [&](auto done) { syncer_->calls().fetch(url, done); });
 }
 
 Result<bool> has_all_of(const crdt::Doc& doc, ByteView state) {
@@ -206,15 +199,22 @@ bool Client::import(const std::string& url, const Bytes& update, const CreateOpt
   std::optional<Error> why;
   try {
     created(url, [&](auto done) {
-      syncer_->create_from(url, update, request_of(options), std::move(done));
+      syncer_->copies().create_from(url, update, request_of(options), done);
     });
     return true;
   } catch (const Error& error) {
     why = error;
   }
-  const DataObject object = ask<DataObject>(runtime_, [&](auto done) {
-                              syncer_->subscribe_existing(url, *why, handle(std::move(done)));
-                            }).get(kAnyTime);
+  // What builds on something begins no object, but may go on with one.
+  const bool is_gap = why->reason() == "gap";
+  if (!is_gap && why->reason() != "exists") throw Error(*why);
+  const DataObject object = [&] {
+    try {
+      return subscribe(url);
+    } catch (const Error& error) {
+      throw is_gap && error.code() == Code::kNotFound ? *why : error;
+    }
+  }();
   if (bus::restricts(options.access) && object.owner().empty() &&
       bus::is_open_room("", describe(url)["access"]))
     throw bus::open_room_error(url);
@@ -223,7 +223,7 @@ bool Client::import(const std::string& url, const Bytes& update, const CreateOpt
   {
     const Executor::Guard guard = runtime_->executor().enter();
     is_known = has_all_of(object.live()->doc(), update).take_or_throw();
-    syncer_->import(url, update).or_throw();
+    syncer_->copies().import(url, update).or_throw();
   }
   flush();
   throw_refused();
@@ -231,7 +231,7 @@ bool Client::import(const std::string& url, const Bytes& update, const CreateOpt
 }
 
 void Client::flush() {
-  ask<Unit>(runtime_, [&](auto done) { syncer_->flush(unit(std::move(done))); }).get(kAnyTime);
+  answer_to<Unit>(runtime_, [&](auto done) { syncer_->flush(unit(done)); });
 }
 
 }  // namespace syncline

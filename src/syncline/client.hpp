@@ -73,7 +73,7 @@ class Client {
 
  private:
   DataObject created(const std::string& url,
-                     const std::function<void(sync::Done<sync::Syncer::Object>)>& start);
+                     const std::function<void(sync::Done<sync::Object>)>& start);
   /// What the room refused since the last request.
   void throw_refused();
 

@@ -29,10 +29,10 @@ Pending<EditResult> Syncer::edit(const std::string& url, std::vector<EditOperati
   return impl_->ask<EditResult>([&](auto done) {
     Result<bus::Place> place = place_of(options);
     if (!place.ok()) return done(place.error());
-    impl_->syncer->edit(url, *std::move(place), std::move(operations),
-                        [done](Result<bus::Edited> edited) {
-                          edited.ok() ? done(std::move(edited->result)) : done(edited.error());
-                        });
+    impl_->syncer->calls().edit(
+        url, *std::move(place), std::move(operations), [done](Result<bus::Edited> edited) {
+          edited.ok() ? done(std::move(edited->result)) : done(edited.error());
+        });
   });
 }
 
@@ -46,7 +46,7 @@ Pending<SetSchemaResult> Syncer::set_schema(const std::string& url, Value schema
   if (options.min_app_version)
     request.min_app_version = static_cast<double>(*options.min_app_version);
   return impl_->ask<SetSchemaResult>(
-      [&](auto done) { impl_->syncer->set_schema(std::move(request), std::move(done)); });
+      [&](auto done) { impl_->syncer->calls().set_schema(std::move(request), std::move(done)); });
 }
 
 Pending<Value> DataObject::update(const std::string& pointer, UpdateFunction function,

@@ -24,7 +24,7 @@ class LiveList::State : public std::enable_shared_from_this<State> {
   template <typename Read>
   auto read(Read read) const {
     const Executor::Guard guard = runtime_->enter();
-    if (runtime_->is_wiped()) list_->cached.emplace();
+    if (runtime_->is_wiped()) list_->cached = sync::WatchedList::Shown{};
     return read(*list_);
   }
 

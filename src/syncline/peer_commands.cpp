@@ -97,8 +97,8 @@ auto reading(Read read, std::function<void(Result<T>)> done) {
 template <typename T, typename Read>
 Pending<T> PeerCommands::call(const char* method, Value parameters, Read read) const {
   return syncer_->impl_->ask<T>([&](auto done) {
-    syncer_->impl_->syncer->execute(kPeerCommands, method, std::move(parameters),
-                                    reading<T>(read, std::move(done)));
+    syncer_->impl_->syncer->calls().execute(kPeerCommands, method, std::move(parameters),
+                                            reading<T>(read, std::move(done)));
   });
 }
 
@@ -107,7 +107,7 @@ Pending<Unit> PeerCommands::call_after_flush(const char* method, const Value& pa
     sync::Syncer* const core = syncer_->impl_->syncer.get();
     core->flush([core, method, parameters, done](const Result<void>& flushed) {
       if (!flushed.ok()) return done(flushed.error());
-      core->execute(kPeerCommands, method, parameters, reading<Unit>(ignore_answer, done));
+      core->calls().execute(kPeerCommands, method, parameters, reading<Unit>(ignore_answer, done));
     });
   });
 }

@@ -45,8 +45,7 @@ void write_secret_file(const std::string& path, std::string_view content) {
 }
 
 Bytes link_secret_at(const std::string& path, Random& random) {
-  Bytes fresh(host::tuning::kLinkSecretBytes);
-  for (std::uint8_t& byte : fresh) byte = static_cast<std::uint8_t>(random.next());
+  Bytes fresh = random.bytes(host::tuning::kLinkSecretBytes);
   if (path.empty()) return fresh;
   try {
     if (const auto kept = read_secret_file(path, fresh.size());

@@ -125,7 +125,8 @@ Syncer::Impl::Impl(SyncerOptions options)
     if (options.peer) start_peer(options);
     open(options);
     if (storage && !host)
-      wait_for<Unit>(*runtime, [&](auto done) { syncer->when_ready(unit(std::move(done))); });
+      wait_for<Unit>(*runtime,
+                     [&](auto done) { syncer->copies().when_ready(unit(std::move(done))); });
   } catch (...) {
     tear_down();
     throw;
@@ -244,25 +245,24 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   };
   syncer = std::make_unique<sync::Syncer>(
       runtime->executor(), runtime->executor(), runtime->random(), *connector,
-      sync::Syncer::Options{
-          .link = {.url = url,
-                   .identity = identity,
-                   .token = options.token,
-                   .new_token = token_source(*runtime, options, token_wait),
-                   .app_version = options.app_version},
-          .wait_for_host = true,
-          .hooks = std::move(hooks),
-          .storage = host ? nullptr : storage.get(),
-          .on_conflict = guarded(*runtime, options.on_conflict),
-          .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
-          .typed_forms = options.typed_forms,
-          .strict_lists = options.strict_lists,
-          .is_storage_volatile = options.data.empty(),
-          .merge_when_slow = options.merge_when_slow,
-          .load_on_demand = options.load_on_demand,
-          .storage_hooks = storage_hooks_,
-          .has_own_host = host != nullptr,
-          .sha256 = adapters::sha256});
+      sync::Options{.link = {.url = url,
+                             .identity = identity,
+                             .token = options.token,
+                             .new_token = token_source(*runtime, options, token_wait),
+                             .app_version = options.app_version},
+                    .wait_for_host = true,
+                    .hooks = std::move(hooks),
+                    .storage = host ? nullptr : storage.get(),
+                    .on_conflict = guarded(*runtime, options.on_conflict),
+                    .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
+                    .typed_forms = options.typed_forms,
+                    .strict_lists = options.strict_lists,
+                    .is_storage_volatile = options.data.empty(),
+                    .merge_when_slow = options.merge_when_slow,
+                    .load_on_demand = options.load_on_demand,
+                    .storage_hooks = storage_hooks_,
+                    .has_own_host = host != nullptr,
+                    .sha256 = adapters::sha256});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   updater->has_hub = !host;
   if (!host) updater->hub_url = url;
@@ -296,7 +296,7 @@ void Syncer::Impl::destroy(Impl* impl) {
   const Executor::Guard guard = impl->runtime->enter();  // A token function runs without the lock.
   impl->closed = true;
   impl->runtime->abandon();
-  impl->syncer->abandon();
+  impl->syncer->copies().abandon();
   impl->runtime->finish_awaited();
   shut_down_later(impl->runtime, [impl] { delete impl; });
 }
@@ -305,7 +305,7 @@ void Syncer::Impl::save(sync::Done<void> done) {
   if (!has_data())
     return done(
         Error(Code::kMalformed, "save() needs the option \"data\"; flush() waits for the hub"));
-  host ? syncer->save_at_host(std::move(done)) : syncer->save(std::move(done));
+  host ? syncer->save_at_host(std::move(done)) : syncer->copies().save(std::move(done));
 }
 
 /// A disk that is only slow has not failed: the storage finishes its writes before it closes.
@@ -359,7 +359,7 @@ void Syncer::Impl::require_wipeable(const std::string& call) const {
 Pending<Unit> Syncer::Impl::prepare_sign_out(std::chrono::milliseconds timeout) {
   require_wipeable("sign_out()");
   return ask<Unit>([&](auto done) {
-    syncer->prepare_sign_out(std::min(timeout, kSignOutTimeoutMax), unit(std::move(done)));
+    syncer->sign_out().prepare(std::min(timeout, kSignOutTimeoutMax), unit(std::move(done)));
   });
 }
 
@@ -368,10 +368,12 @@ void Syncer::Impl::sign_out(std::chrono::milliseconds timeout) {
   if (timeout.count() > 0) prepare_sign_out(timeout).get();
   Executor::Guard guard = runtime->enter();
   require_open();
-  syncer->take_losses().require_none().or_throw();
+  syncer->sign_out().take_losses().require_none().or_throw();
+  if (const Result<void> told = unheard.tell(unheard.told()); !told.ok())
+    throw Error(Code::kConflict, "rejected_edits", "cannot sign out: " + told.error().message());
   // Under the same guard, so that no other thread writes after the check.
   closed = true;
-  syncer->abandon();
+  syncer->copies().abandon();
   guard.reset();
   wipe();
 }
@@ -401,7 +403,7 @@ Result<void> Syncer::Impl::stop() {
   bool is_kept = true;
   if (!syncer->unacknowledged().empty()) {
     closed = true;
-    syncer->abandon();
+    syncer->copies().abandon();
     ending.reset();
     flush_until(deadline);
     is_kept = can_save();
@@ -471,34 +473,37 @@ Pending<Unit> Syncer::reconnect() {
 Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                                    CreateOptions options) {
   return impl_->ask<DataObject>([&](auto done) {
-    impl_->syncer->create(url, initial.is_null() ? Value::object() : initial,
-                          request_of(std::move(options)), impl_->handle(std::move(done)));
+    impl_->syncer->copies().create(url, initial.is_null() ? Value::object() : initial,
+                                   request_of(std::move(options)), impl_->handle(std::move(done)));
   });
 }
 
 Pending<DataObject> Syncer::subscribe(const std::string& url) {
   return impl_->ask<DataObject>(
-      [&](auto done) { impl_->syncer->subscribe(url, impl_->handle(std::move(done))); });
+      [&](auto done) { impl_->syncer->copies().subscribe(url, impl_->handle(std::move(done))); });
 }
 
 Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOptions& options) {
   Value only;
   if (const auto& paths = options.only.paths) only = Value::Array(paths->begin(), paths->end());
-  return impl_->ask<DataObject>(
-      [&](auto done) { impl_->syncer->subscribe(url, only, impl_->handle(std::move(done))); });
+  return impl_->ask<DataObject>([&](auto done) {
+    impl_->syncer->copies().subscribe(url, impl_->handle(std::move(done)), only);
+  });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->unsubscribe(url, sync::Syncer::StoredCopy::kKeep, unit(std::move(done)));
+    impl_->syncer->copies().unsubscribe(url, unit(std::move(done)),
+                                        sync::Copies::StoredCopy::kKeep);
   });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url, const UnsubscribeOptions& options) {
   return impl_->ask<Unit>([&](auto done) {
     // A host or a peer keeps its objects anyway.
-    if (!options.keep || impl_->host) return impl_->syncer->unsubscribe(url, unit(std::move(done)));
-    impl_->syncer->close(url, unit(std::move(done)));
+    if (!options.keep || impl_->host)
+      return impl_->syncer->copies().unsubscribe(url, unit(std::move(done)));
+    impl_->syncer->copies().close(url, unit(std::move(done)));
   });
 }
 
@@ -509,23 +514,24 @@ Pending<Unit> Syncer::forget(const std::string& url) {
                         "forget() needs a hub, since this may be the only copy: use remove(), or "
                         "a peer's drop_copy()"));
     impl_->has_deleted = true;
-    impl_->syncer->forget(url, unit(std::move(done)));
+    impl_->syncer->copies().forget(url, unit(std::move(done)));
   });
 }
 
 Pending<Unit> Syncer::remove(const std::string& url) {
-  return impl_->ask<Unit>([&](auto done) { impl_->syncer->remove(url, unit(std::move(done))); });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->copies().remove(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::set_access(const std::string& url, Value access, std::uint64_t if_epoch) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->set_access(url, std::move(access), if_epoch, unit(std::move(done)));
+    impl_->syncer->calls().set_access(url, std::move(access), if_epoch, unit(std::move(done)));
   });
 }
 
 Pending<CompactResult> Syncer::compact(const std::string& url) {
   return impl_->ask<CompactResult>([&](auto done) {
-    impl_->syncer->compact(url, [done = std::move(done)](const Result<Value>& sizes) {
+    impl_->syncer->calls().compact(url, [done = std::move(done)](const Result<Value>& sizes) {
       if (!sizes.ok()) return done(sizes.error());
       const auto size = [&](const char* name) {
         const Value* const bytes = sizes->is_object() ? sizes->find(name) : nullptr;
@@ -538,8 +544,9 @@ Pending<CompactResult> Syncer::compact(const std::string& url) {
 }
 
 Pending<Unit> Syncer::set_auto_compact(const std::string& url, bool enabled) {
-  return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->set_auto_compact(url, enabled, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    impl_->syncer->calls().set_auto_compact(url, enabled, unit(std::move(done)));
+  });
 }
 
 Pending<Unit> Syncer::flush() {
@@ -564,7 +571,8 @@ Pending<Unit> Syncer::flush() {
 }
 
 Pending<Unit> Syncer::catch_up(const std::string& url) {
-  return impl_->ask<Unit>([&](auto done) { impl_->syncer->catch_up(url, unit(std::move(done))); });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->copies().catch_up(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::save() {
@@ -574,23 +582,24 @@ Pending<Unit> Syncer::save() {
 void Syncer::Impl::list_hosted(std::vector<std::string> urls,
                                std::function<void(Result<std::vector<std::string>>)> done) {
   const std::string after = urls.empty() ? "" : urls.back();
-  syncer->list("", after, 0,
-               [this, urls = std::move(urls),
-                done = std::move(done)](Result<std::vector<bus::Entry>> page) mutable {
-                 if (!page.ok()) return done(page.error());
-                 if (page->empty()) return done(std::move(urls));
-                 for (bus::Entry& entry : *page) urls.push_back(std::move(entry.url));
-                 list_hosted(std::move(urls), std::move(done));
-               });
+  syncer->calls().list("", after, 0,
+                       [this, urls = std::move(urls),
+                        done = std::move(done)](Result<std::vector<bus::Entry>> page) mutable {
+                         if (!page.ok()) return done(page.error());
+                         if (page->empty()) return done(std::move(urls));
+                         for (bus::Entry& entry : *page) urls.push_back(std::move(entry.url));
+                         list_hosted(std::move(urls), std::move(done));
+                       });
 }
 
 Pending<std::vector<std::string>> Syncer::objects() {
   return impl_->ask<std::vector<std::string>>([&](auto done) {
     if (impl_->host) return impl_->list_hosted({}, done);
-    impl_->syncer->when_ready([syncer = impl_->syncer.get(), done](const Result<void>& ready) {
-      done(ready.ok() ? Result<std::vector<std::string>>(syncer->urls())
-                      : Result<std::vector<std::string>>(ready.error()));
-    });
+    impl_->syncer->copies().when_ready(
+        [syncer = impl_->syncer.get(), done](const Result<void>& ready) {
+          done(ready.ok() ? Result<std::vector<std::string>>(syncer->copies().urls())
+                          : Result<std::vector<std::string>>(ready.error()));
+        });
   });
 }
 
@@ -607,18 +616,19 @@ void Syncer::sign_out(std::chrono::milliseconds timeout) {
 
 std::vector<RejectedEdit> Syncer::rejected() const {
   const Executor::Guard guard = impl_->runtime->enter();
-  return impl_->syncer->rejected();
+  return impl_->syncer->rejected_work().list();
 }
 
 Pending<Unit> Syncer::resume(const RejectedEdit& edit) {
-  return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->resume(edit.url, edit.id, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    impl_->syncer->rejected_work().resume(edit.url, edit.id, unit(std::move(done)));
+  });
 }
 
 Pending<Unit> Syncer::discard(const RejectedEdit& edit) {
   return impl_->ask<Unit>([&](auto done) {
     impl_->has_deleted = true;
-    impl_->syncer->discard(edit.url, edit.id, unit(std::move(done)));
+    impl_->syncer->rejected_work().discard(edit.url, edit.id, unit(std::move(done)));
   });
 }
 

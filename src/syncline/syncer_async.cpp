@@ -26,8 +26,8 @@ void Syncer::Impl::require_open() const {
 Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
                                  CreateOptions options) {
   return impl_->ask<DataObject>([&](auto done) {
-    impl_->syncer->open(url, initial.is_null() ? Value::object() : initial,
-                        request_of(std::move(options)), impl_->handle(std::move(done)));
+    impl_->syncer->copies().open(url, initial.is_null() ? Value::object() : initial,
+                                 request_of(std::move(options)), impl_->handle(std::move(done)));
   });
 }
 

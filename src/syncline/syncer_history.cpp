@@ -37,7 +37,7 @@ template <typename T>
 Pending<T> request_history(const auto& impl, const std::string& url, const char* op,
                            const Value& arguments, T (*convert)(const Value&)) {
   return impl->template ask<T>([&](auto done) {
-    impl->syncer->history(url, op, arguments, [done, convert](Result<Value> answer) {
+    impl->syncer->calls().history(url, op, arguments, [done, convert](Result<Value> answer) {
       done(converted(std::move(answer), convert));
     });
   });

@@ -119,7 +119,7 @@ class Syncer::Impl {
         runtime,
         [&](auto done) {
           require_open();  // Another thread may have wiped the syncer.
-          syncer->withdrawably(withdrawal, [&] { start(std::move(done)); });
+          syncer->session().withdrawably(withdrawal, [&] { start(std::move(done)); });
         },
         [withdrawal] {
           return withdrawal->withdraw(
@@ -153,9 +153,9 @@ class Syncer::Impl {
   std::shared_ptr<object::Updater> updater;
 
   /// As syncline::handle, and lets the object use `updater`.
-  sync::Done<sync::Syncer::Object> handle(std::function<void(Result<DataObject>)> done) const {
+  sync::Done<sync::Object> handle(std::function<void(Result<DataObject>)> done) const {
     return [weak = std::weak_ptr(updater),
-            done = syncline::handle(std::move(done))](Result<sync::Syncer::Object> object) {
+            done = syncline::handle(std::move(done))](Result<sync::Object> object) {
       if (object.ok()) (*object)->updater() = weak;
       done(std::move(object));
     };

@@ -27,7 +27,7 @@ bool is_allowed_in(const Value& check) { return check["decisions"][0]["allow"].b
 Pending<Unit> Syncer::set_member(const std::string& url, const std::string& identity,
                                  const std::optional<std::string>& role) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->set_member(
+    impl_->syncer->calls().set_member(
         {.url = url, .identity = identity, .role = role ? Value(*role) : Value()},
         unit(std::move(done)));
   });
@@ -35,14 +35,14 @@ Pending<Unit> Syncer::set_member(const std::string& url, const std::string& iden
 
 Pending<Unit> Syncer::remove_member(const std::string& url, const std::string& identity) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->set_member({.url = url, .identity = identity, .remove = true},
-                              unit(std::move(done)));
+    impl_->syncer->calls().set_member({.url = url, .identity = identity, .remove = true},
+                                      unit(std::move(done)));
   });
 }
 
 Pending<ObjectMembers> Syncer::members(const std::string& url) {
   return impl_->ask<ObjectMembers>([&](auto done) {
-    impl_->syncer->query(bus::Describe{.url = url}, [done](Result<Value> about) {
+    impl_->syncer->calls().query(bus::Describe{.url = url}, [done](Result<Value> about) {
       done(converted(std::move(about), members_from));
     });
   });
@@ -55,12 +55,12 @@ Pending<bool> Syncer::can(const std::string& url, const std::string& action,
     if (action.empty())
       return done(Error(Code::kMalformed, "the action is empty: give one such as \"write\""));
     const Value arguments = Value::object({{"action", action}, {"path", path}});
-    impl_->syncer->query(bus::Inspect{.url = url, .op = "check", .arguments = arguments},
-                         [done](Result<Value> check) {
-                           if (!check.ok() && check.error().code() == Code::kDenied)
-                             return done(false);
-                           done(converted(std::move(check), is_allowed_in));
-                         });
+    impl_->syncer->calls().query(bus::Inspect{.url = url, .op = "check", .arguments = arguments},
+                                 [done](Result<Value> check) {
+                                   if (!check.ok() && check.error().code() == Code::kDenied)
+                                     return done(false);
+                                   done(converted(std::move(check), is_allowed_in));
+                                 });
   });
 }
 

@@ -96,7 +96,7 @@ Handle Syncer::on_subscribe(const std::string& url, Callback<void(const Question
 Pending<Value> Syncer::execute(const std::string& url, const std::string& method,
                                Value parameters) {
   return impl_->ask<Value>([&](auto done) {
-    impl_->syncer->execute(url, method, std::move(parameters), std::move(done));
+    impl_->syncer->calls().execute(url, method, std::move(parameters), std::move(done));
   });
 }
 
@@ -105,7 +105,8 @@ Pending<Value> Syncer::execute(const std::string& url, const std::string& method
   // Calls time out long before this, and the sum with a clock cannot overflow.
   const auto time = std::clamp<std::chrono::milliseconds>(deadline, {}, std::chrono::hours(24));
   return impl_->ask<Value>([&](auto done) {
-    impl_->syncer->execute_within(time, url, method, std::move(parameters), std::move(done));
+    impl_->syncer->calls().execute_within(time, url, method, std::move(parameters),
+                                          std::move(done));
   });
 }
 
@@ -113,19 +114,20 @@ Pending<Value> Syncer::execute(const std::string& url, const std::string& method
 
 Pending<Unit> Syncer::invite(const std::string& url, const std::string& identity) {
   return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->invite(url, identity, unit(std::move(done))); });
+      [&](auto done) { impl_->syncer->calls().invite(url, identity, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::kick(const std::string& url, const std::string& identity,
                            const std::string& reason) {
-  return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->kick(url, identity, reason, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    impl_->syncer->calls().kick(url, identity, reason, unit(std::move(done)));
+  });
 }
 
 Pending<Unit> Syncer::transfer(const std::string& url, const std::string& to,
                                TransferOptions options) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->transfer(
+    impl_->syncer->calls().transfer(
         url, to, {.at_once = options.at_once, .leave = options.leave, .if_epoch = options.if_epoch},
         unit(std::move(done)));
   });
@@ -137,18 +139,18 @@ Pending<DataObject> Syncer::accept(const InvitationNotice& invitation) {
 
 Pending<Unit> Syncer::accept(const OfferNotice& offer) {
   return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->take_over(offer.url, unit(std::move(done))); });
+      [&](auto done) { impl_->syncer->calls().take_over(offer.url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::decline(const InvitationNotice& invitation, const std::string& reason) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->decline(invitation.url, bus::kInvitation, reason, unit(std::move(done)));
+    impl_->syncer->calls().decline(invitation.url, bus::kInvitation, reason, unit(std::move(done)));
   });
 }
 
 Pending<Unit> Syncer::decline(const OfferNotice& offer, const std::string& reason) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->decline(offer.url, bus::kOwnership, reason, unit(std::move(done)));
+    impl_->syncer->calls().decline(offer.url, bus::kOwnership, reason, unit(std::move(done)));
   });
 }
 
@@ -168,7 +170,7 @@ Handle Syncer::on_declined(Callback<void(const DeclinedNotice&)> callback) {
                                                  const DeclinedNotice& declined) {
     callback(declined);
     if (impl->syncer)
-      impl->syncer->heard({declined.url, declined.what, declined.by, declined.reason});
+      impl->syncer->calls().heard({declined.url, declined.what, declined.by, declined.reason});
   });
 }
 
@@ -176,7 +178,7 @@ Handle Syncer::on_declined(Callback<void(const DeclinedNotice&)> callback) {
 
 Pending<Unit> Syncer::send_event(const std::string& url, const std::string& name, Value value) {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->syncer->send_event(url, name, std::move(value), unit(std::move(done)));
+    impl_->syncer->calls().send_event(url, name, std::move(value), unit(std::move(done)));
   });
 }
 

@@ -31,8 +31,8 @@ class Studio : SimulatedHubs {
 
   void play() {
     for (std::size_t i = 0; i < users_.size(); ++i) start(i);
-    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
-                  syncer(0).create(kAlbum, Value::object(), {.access = "open"}, done);
+    ASSERT_TRUE(await<sync::Object>([&](auto done) {
+                  syncer(0).copies().create(kAlbum, Value::object(), {.access = "open"}, done);
                 }).ok());
     for (std::size_t i = 0; i < users_.size(); ++i) users_[i].list = watch(i);
     for (int step = 0; step < 60; ++step) act();
@@ -62,11 +62,11 @@ class Studio : SimulatedHubs {
         {"effect": "allow", "actions": ["read", "subscribe"], "who": "owner"},
         {"effect": "allow", "actions": ["read"], "who": "*", "when": {"time": {}}}]})");
     rules["rules"][1]["when"]["time"].set("between", Value::array({in_minutes(3), in_minutes(6)}));
-    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
-                  syncer(0).create(url, {{"title", "Shop"}}, {.access = rules, .durable = durable},
-                                   done);
+    ASSERT_TRUE(await<sync::Object>([&](auto done) {
+                  syncer(0).copies().create(url, {{"title", "Shop"}},
+                                            {.access = rules, .durable = durable}, done);
                 }).ok());
-    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
+    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).copies().unsubscribe(url, done); }).ok());
     const auto earlier = watch(1);
     const auto list = watch(1);
     for (const std::size_t expected : {0U, 1U, 0U}) {
@@ -78,8 +78,8 @@ class Studio : SimulatedHubs {
   void resize_while_offline() {
     start(1);
     for (const char* const url : {"comm://sim/boards/a", "comm://sim/boards/b"})
-      ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
-                    syncer(1).create(url, Value::object(), {}, done);
+      ASSERT_TRUE(await<sync::Object>([&](auto done) {
+                    syncer(1).copies().create(url, Value::object(), {}, done);
                   }).ok());
     const auto list = watch(1);
     network.part({users_[1].node}, simulation::Partition::kBreak);
@@ -92,16 +92,16 @@ class Studio : SimulatedHubs {
   void watch_an_idle_object() {
     start(0);
     const std::string url = "comm://sim/boards/idle";
-    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
-                  syncer(0).create(url, {{"title", "Idle"}}, {}, done);
+    ASSERT_TRUE(await<sync::Object>([&](auto done) {
+                  syncer(0).copies().create(url, {{"title", "Idle"}}, {}, done);
                 }).ok());
-    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
+    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).copies().unsubscribe(url, done); }).ok());
     const auto list = watch(0);
     world.run_for(2 * table::kIdleBeforeUnload);
     EXPECT_EQ(hub(0).room(url), nullptr);
 
-    syncer(0).edit(url, {}, {{.op = "set", .pointer = "/title", .value = "Awake"}},
-                   [](const auto&) {});
+    syncer(0).calls().edit(url, {}, {{.op = "set", .pointer = "/title", .value = "Awake"}},
+                           [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
     EXPECT_FALSE(list->error);
     EXPECT_EQ(list->page->find(url)->value["title"], "Awake");
@@ -112,8 +112,9 @@ class Studio : SimulatedHubs {
     start(0);
     start(1);
     const std::string url = "comm://sim/boards/counter";
-    const auto own = await<sync::Syncer::Object>(
-        [&](auto done) { syncer(0).create(url, {{"title", 0}}, {.access = "open"}, done); });
+    const auto own = await<sync::Object>([&](auto done) {
+      syncer(0).copies().create(url, {{"title", 0}}, {.access = "open"}, done);
+    });
     ASSERT_TRUE(own.ok());
     const auto list = watch(0);
     std::vector<double> counts;
@@ -121,8 +122,8 @@ class Studio : SimulatedHubs {
       // More than tuning::kListGrace apart, and at different points of the list's rounds.
       if (count % 251 == 1)
         (*own)->write([&](content::Tree& tree) { return tree.set({"other"}, count); });
-      syncer(1).edit(url, {}, {{.op = "set", .pointer = "/title", .value = count}},
-                     [](const auto&) {});
+      syncer(1).calls().edit(url, {}, {{.op = "set", .pointer = "/title", .value = count}},
+                             [](const auto&) {});
       world.run_for(std::chrono::milliseconds(10));
       counts.push_back(list->result().entries.at(0).value["title"].number());
     }
@@ -236,10 +237,11 @@ class Studio : SimulatedHubs {
     const char* const access = random.below(3) == 0 ? "private" : "open";
     const auto ignore = [](const auto&) {};
     const std::uint64_t change = random.below(10);
-    if (change < 3) return syncer(user).create(url, {{"title", 0}}, {.access = access}, ignore);
-    if (change < 4) return syncer(user).remove(url, ignore);
-    if (change < 5) return syncer(user).set_access(url, access, 0, ignore);
-    syncer(user).edit(
+    if (change < 3)
+      return syncer(user).copies().create(url, {{"title", 0}}, {.access = access}, ignore);
+    if (change < 4) return syncer(user).copies().remove(url, ignore);
+    if (change < 5) return syncer(user).calls().set_access(url, access, 0, ignore);
+    syncer(user).calls().edit(
         url, {},
         {{.op = "set", .pointer = change < 8 ? "/title" : "/other", .value = random.below(1000)}},
         ignore);

@@ -13,7 +13,7 @@ class CatchUpTest : public OfflineTest {
   /// The reason of the error that catching up ends with; empty: it is in step.
   std::string catch_up(Machine& machine, const std::string& url = kBoard) {
     const auto told = std::make_shared<std::optional<std::string>>();
-    machine->syncer->catch_up(url, [told](const Result<void>& result) {
+    machine->syncer->copies().catch_up(url, [told](const Result<void>& result) {
       *told = result.ok() ? "" : std::string(result.error().reason());
     });
     EXPECT_TRUE(until([&] { return told->has_value(); }, seconds(10))) << "nothing is told";
@@ -21,8 +21,8 @@ class CatchUpTest : public OfflineTest {
   }
   void create(Machine& machine, const std::string& url, const Value& initial) {
     bool made = false;
-    machine->syncer->create(url, initial, {.access = "open"},
-                            [&](const auto& result) { made = result.ok(); });
+    machine->syncer->copies().create(url, initial, {.access = "open"},
+                                     [&](const auto& result) { made = result.ok(); });
     ASSERT_TRUE(until([&] { return made; }));
   }
   bool flushed(Machine& machine) {
@@ -72,7 +72,8 @@ TEST_F(CatchUpTest, WhatEndedIsSaidAndWhatIsNotFollowed) {
   save(*alice_);
   alice_->node->crash();
   bool deleted = false;
-  (*bob_)->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
+  (*bob_)->syncer->copies().remove(kBoard,
+                                   [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
   alice_->node->restart();
   EXPECT_EQ(catch_up(*alice_), "gone");
@@ -93,8 +94,8 @@ TEST_F(CatchUpTest, AnObjectThatExistsIsSaidAndHoldsUpNoOther) {
   EXPECT_EQ(catch_up(*alice_, kOther), "");
   EXPECT_TRUE(flushed(*alice_));
   EXPECT_EQ(at_hub(kOther), Value::object({{"n", 1}}));
-  ASSERT_EQ((*alice_)->syncer->rejected().size(), 1u);
-  EXPECT_EQ((*alice_)->syncer->rejected()[0].url, kBoard);
+  ASSERT_EQ((*alice_)->syncer->rejected_work().list().size(), 1u);
+  EXPECT_EQ((*alice_)->syncer->rejected_work().list()[0].url, kBoard);
 }
 
 TEST_F(CatchUpTest, AnObjectLargerThanAMessageIsUploadedBesideOthers) {
@@ -106,7 +107,7 @@ TEST_F(CatchUpTest, AnObjectLargerThanAMessageIsUploadedBesideOthers) {
   EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(kOther), Value::object({{"n", 1}}));
   EXPECT_TRUE(at_hub() == Value::object({{"much", too_much()}}));
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 TEST_F(CatchUpTest, AValueThatNoHubTakesThrowsWhereItIsWrittenAndAllElseGoesUp) {
@@ -131,7 +132,7 @@ TEST_F(CatchUpTest, AValueThatNoHubTakesThrowsWhereItIsWrittenAndAllElseGoesUp) 
   EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(), board.get());
   EXPECT_EQ(board["text"].get(), too_much());
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 TEST_F(CatchUpTest, WhatWasMadeAfterARefusedEditIsUpToo) {
@@ -176,7 +177,8 @@ TEST_F(CatchUpTest, WhatAnEarlierRunMightNotWriteIsForTheRoomToJudge) {
   share();
   const auto set_access = [&](const Value& access) {
     bool set = false;
-    (*bob_)->syncer->set_access(kBoard, access, 0, [&](const auto& result) { set = result.ok(); });
+    (*bob_)->syncer->calls().set_access(kBoard, access, 0,
+                                        [&](const auto& result) { set = result.ok(); });
     ASSERT_TRUE(until([&] { return set; }));
   };
   set_access("owner");
@@ -197,12 +199,13 @@ TEST_F(CatchUpTest, WhatAnEarlierRunMightNotWriteIsForTheRoomToJudge) {
 TEST_F(CatchUpTest, WhatNoHubHeardOfIsDeletedHere) {
   create(*alice_, kBoard, {{"mine", 1}});
   bool deleted = false;
-  (*alice_)->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
+  (*alice_)->syncer->copies().remove(kBoard,
+                                     [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }, seconds(1)));
   crash(*alice_);
   start_hub();
   ASSERT_TRUE(until([&] { return (*alice_)->syncer->connected(); }));
-  EXPECT_TRUE((*alice_)->syncer->urls().empty());
+  EXPECT_TRUE((*alice_)->syncer->copies().urls().empty());
   world_.run_for(seconds(1));
   EXPECT_FALSE(at_hub().has_value());
 }
@@ -239,7 +242,8 @@ TEST_F(SlowLineTest, ManyObjectsArriveThoughTheLastIsLate) {
   slow_down();
   int arrived = 0;
   for (int i = 0; i < 12; ++i)
-    (*alice_)->syncer->subscribe(url(i), [&](const auto& result) { arrived += result.ok(); });
+    (*alice_)->syncer->copies().subscribe(url(i),
+                                          [&](const auto& result) { arrived += result.ok(); });
   expect_once([&] { return arrived == 12; });
 }
 

@@ -469,7 +469,7 @@ class Writer final : private transport::Connector {
     (*board)["list"].push_back(key);
     // Some are large, so that the ledger is folded.
     const Value value = node_.random().chance(0.03) ? Value(std::string(100'000, 'x')) : Value(1);
-    syncer.edit(kLedger, {}, {{"set", "/" + key, value}}, [this, key](const auto& stored) {
+    syncer.calls().edit(kLedger, {}, {{"set", "/" + key, value}}, [this, key](const auto& stored) {
       if (stored.ok()) acknowledged.push_back(key);
     });
   }
@@ -521,18 +521,19 @@ std::function<void()> start_fault(SimulatedHubs& hubs) {
 
 /// With `moves`, hubs hand the two objects to each other all the time.
 void run_random_faults(std::uint64_t seed, bool moves) {
-  using Object = sync::Syncer::Object;
+  using Object = sync::Object;
   SimulatedHubs hubs(seed);
   std::deque<Writer> writers;
   for (const char* const name : {"a", "b", "c"}) writers.emplace_back(hubs, name);
   sync::Syncer& first = writers.front().syncer;
   await<Object>(hubs, [&](auto done) {
-    first.create(kBoard, Value::object({{"list", Value::array()}}), {.access = "open"}, done);
+    first.copies().create(kBoard, Value::object({{"list", Value::array()}}), {.access = "open"},
+                          done);
   });
   hubs.create(hubs.client(0, kAlice), "open", kLedger);
   for (Writer& writer : writers)
     writer.board.emplace(
-        await<Object>(hubs, [&](auto done) { writer.syncer.subscribe(kBoard, done); }));
+        await<Object>(hubs, [&](auto done) { writer.syncer.copies().subscribe(kBoard, done); }));
 
   simulation::SeededRandom& random = hubs.world.random();
   const auto write_for = [&](Duration time) {
@@ -551,8 +552,9 @@ void run_random_faults(std::uint64_t seed, bool moves) {
   }
   hubs.world.run_for(seconds(60));
 
-  const Value ledger = await<Value>(hubs, [&](auto done) { first.read(kLedger, {}, done); });
-  const Value board = await<Value>(hubs, [&](auto done) { first.read(kBoard, {}, done); });
+  const Value ledger =
+      await<Value>(hubs, [&](auto done) { first.calls().read(kLedger, {}, done); });
+  const Value board = await<Value>(hubs, [&](auto done) { first.calls().read(kBoard, {}, done); });
   std::size_t written = 0;
   std::size_t acknowledged = 0;
   for (const Writer& writer : writers) {

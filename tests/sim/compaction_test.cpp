@@ -21,7 +21,8 @@ class CompactionSim : public OfflineTest {
   void compact(Machine& admin) {
     ASSERT_TRUE(until([&] { return settled(admin); }));
     std::optional<Result<Value>> result;
-    admin->syncer->compact(kBoard, [&](Result<Value> sizes) { result.emplace(std::move(sizes)); });
+    admin->syncer->calls().compact(kBoard,
+                                   [&](Result<Value> sizes) { result.emplace(std::move(sizes)); });
     ASSERT_TRUE(until([&] { return result.has_value(); }));
     ASSERT_TRUE(result->ok()) << result->error().message();
     world_.run_for(seconds(1));
@@ -77,7 +78,7 @@ TEST_F(CompactionSim, OfflineEditsMergeWithOthersAcrossCompactionsAndACrash) {
   }
   expect_everywhere(
       Value::parse(R"({"list": ["a", {"tags": ["one", "two"]}, "c", 0, 1], "x": 20, "y": 20})"));
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(CompactionSim, AWriteIntoADeletedValueIsParkedAndTheOthersStay) {
@@ -96,7 +97,7 @@ TEST_F(CompactionSim, AReappliedEditThatTheHubRejectsIsParked) {
   Machine& bob = owner({{"a", 1}});
   Machine& alice = cut_off(kAlice);
   (*alice->board)["a"] = 2;
-  bob->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+  bob->syncer->calls().set_access(kBoard, "owner", 0, [](const Result<void>&) {});
   compact(bob);
   expect_everywhere(Value::object({{"a", 1}}));
   EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"a"}}));
@@ -107,7 +108,7 @@ TEST_F(CompactionSim, EditsAreParkedIfTheHubHasDroppedTheirIdMap) {
   Machine& alice = cut_off(kAlice);
   (*alice->board)["offline"] = true;
   for (std::size_t i = 0; i <= stored::kIdMaps; ++i)
-    bob->syncer->compact(kBoard, [](const Result<Value>&) {});
+    bob->syncer->calls().compact(kBoard, [](const Result<Value>&) {});
   world_.run_for(seconds(30));
   expect_everywhere(Value::object({{"a", 1}}));
   EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"offline"}}));
@@ -144,7 +145,7 @@ TEST_F(CompactionSim, ARestoredDataFileDoesNotRepeatAnEdit) {
     expect_everywhere(content);
     compact(bob);
   }
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(CompactionSim, ContentIsParkedIfTheHubIsRestoredToBeforeItsCompaction) {
@@ -219,7 +220,7 @@ class CompactionStorm : public CompactionSim {
     switch (random.below(12)) {
       case 0:
       case 1:
-        admin->syncer->compact(kBoard, [](const Result<Value>&) {});
+        admin->syncer->calls().compact(kBoard, [](const Result<Value>&) {});
         break;
       case 2:
         if (&writer != &admin) network_.part({writer.node}, simulation::Partition::kBreak);

@@ -78,17 +78,17 @@ class Desk : SimulatedHubs {
   /// Returns the violation, if any.
   std::string play() {
     for (std::size_t i = 0; i < clerks_.size(); ++i) start(i);
-    clerks_[0]->syncer.create(kDesk, Value::parse(R"({"token": "", "count": 0})"),
-                              {.access = "open"}, [](const auto&) {});
+    clerks_[0]->syncer.copies().create(kDesk, Value::parse(R"({"token": "", "count": 0})"),
+                                       {.access = "open"}, [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
-    for (Clerk& clerk : clerks_) clerk->syncer.subscribe(kDesk, [](const auto&) {});
+    for (Clerk& clerk : clerks_) clerk->syncer.copies().subscribe(kDesk, [](const auto&) {});
     for (int step = 0; step < 120; ++step) act();
     network.heal();
     world.run_for(std::chrono::seconds(120));
     EXPECT_EQ(open_updates_, 0);
     std::optional<Result<Value>> stored;
-    clerks_[0]->syncer.read(kDesk, {},
-                            [&](Result<Value> read) { stored.emplace(std::move(read)); });
+    clerks_[0]->syncer.calls().read(kDesk, {},
+                                    [&](Result<Value> read) { stored.emplace(std::move(read)); });
     world.run_until([&] { return stored.has_value(); }, std::chrono::minutes(2));
     const Value desk = std::move(stored.value()).take_or_throw();
     const std::size_t drawn = desk.find("next") != nullptr ? desk["next"].as<std::size_t>() : 0;
@@ -152,15 +152,15 @@ class Desk : SimulatedHubs {
   Duration tick() { return Duration(++ticks_); }
 
   void read_and_swap(Clerk& clerk) {
-    clerk->syncer.edit(kDesk, {}, {{.op = "get", .pointer = "/token"}},
-                       [this, &clerk, start = tick()](const Result<bus::Edited>& read) {
-                         if (!read.ok()) return;
-                         const std::string seen = read->result.results[0].string();
-                         calls_.push_back({Outcome::kRead, seen, "", start, tick()});
-                         const std::string token = "t" + std::to_string(calls_.size());
-                         swap(clerk,
-                              calls_.emplace_back(Call{Outcome::kUnknown, seen, token, tick()}));
-                       });
+    clerk->syncer.calls().edit(
+        kDesk, {}, {{.op = "get", .pointer = "/token"}},
+        [this, &clerk, start = tick()](const Result<bus::Edited>& read) {
+          if (!read.ok()) return;
+          const std::string seen = read->result.results[0].string();
+          calls_.push_back({Outcome::kRead, seen, "", start, tick()});
+          const std::string token = "t" + std::to_string(calls_.size());
+          swap(clerk, calls_.emplace_back(Call{Outcome::kUnknown, seen, token, tick()}));
+        });
   }
 
   void swap(Clerk& clerk, Call& call) {
@@ -168,18 +168,19 @@ class Desk : SimulatedHubs {
                                  {.op = "test", .pointer = "/token", .value = call.expected},
                                  {.op = "set", .pointer = "/token", .value = call.token}};
     if (fault_ == Fault::kNoTest) ops.erase(ops.begin() + 1);
-    clerk->syncer.edit(kDesk, {}, ops, [this, &clerk, &call](const Result<bus::Edited>& edited) {
-      const std::string_view reason = edited.ok() ? "" : edited.error().reason();
-      if (reason == bus::kUnknownOutcome) {
-        if (fault_ == Fault::kRepeatsUnknown && !clerk.process.expired()) swap(clerk, call);
-        return;
-      }
-      call.end = tick();
-      call.outcome = reason == bus::kTestFailed ? Outcome::kTestFailed : Outcome::kNotApplied;
-      if (!edited.ok()) return;
-      call.outcome = Outcome::kSwapped;
-      call.count = edited->result.results[0].as<std::size_t>();
-    });
+    clerk->syncer.calls().edit(
+        kDesk, {}, ops, [this, &clerk, &call](const Result<bus::Edited>& edited) {
+          const std::string_view reason = edited.ok() ? "" : edited.error().reason();
+          if (reason == bus::kUnknownOutcome) {
+            if (fault_ == Fault::kRepeatsUnknown && !clerk.process.expired()) swap(clerk, call);
+            return;
+          }
+          call.end = tick();
+          call.outcome = reason == bus::kTestFailed ? Outcome::kTestFailed : Outcome::kNotApplied;
+          if (!edited.ok()) return;
+          call.outcome = Outcome::kSwapped;
+          call.count = edited->result.results[0].as<std::size_t>();
+        });
   }
 
   void draw_ticket(Clerk& clerk) {

@@ -80,27 +80,28 @@ TEST_F(ConflictTest, NotDecidedKeepsLocalEditsAndStops) {
   meet([&](const Conflict&) { return decided ? Resolution::keep() : Resolution::undecided(); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected_work().list().size() == 1; }));
   world_.run_for(seconds(5));
   EXPECT_EQ((*alice_)->board->get().find("title")->string(), "ours");
   EXPECT_EQ((*bob_)->board->get().find("title")->string(), "theirs");
   EXPECT_EQ((*alice_)->board->unacknowledged(), 1u);
   (*(*alice_)->board)["price"] = 5;  // Writing goes on.
   decided = true;
-  (*alice_)->syncer->resume(kBoard, 0, [](const Result<void>&) {});
+  (*alice_)->syncer->rejected_work().resume(kBoard, 0, [](const Result<void>&) {});
   ASSERT_TRUE(until([&] { return in_step(); }));
   EXPECT_EQ((*bob_)->board->get(),
             Value::object({{"title", "ours"}, {"price", 5}, {"list", Value::array({1})}}));
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 TEST_F(ConflictTest, WhatStoppedCanBeGivenUp) {
   meet([](const Conflict&) { return Resolution::undecided(); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected_work().list().size() == 1; }));
   std::optional<Result<void>> dropped;
-  (*alice_)->syncer->discard(kBoard, 0, [&](Result<void> result) { dropped = result; });
+  (*alice_)->syncer->rejected_work().discard(kBoard, 0,
+                                             [&](Result<void> result) { dropped = result; });
   ASSERT_TRUE(until([&] { return in_step(); }));
   EXPECT_TRUE(dropped && dropped->ok());
   EXPECT_EQ((*alice_)->board->get().find("title")->string(), "theirs");
@@ -110,8 +111,8 @@ TEST_F(ConflictTest, AHookThatThrowsHasNotDecided) {
   meet([](const Conflict&) -> Resolution { throw std::runtime_error("no"); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
-  EXPECT_EQ((*alice_)->syncer->rejected()[0].id, 0u);
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected_work().list().size() == 1; }));
+  EXPECT_EQ((*alice_)->syncer->rejected_work().list()[0].id, 0u);
 }
 
 TEST_F(ConflictTest, TheHookCannotWriteWhatItDecidesAbout) {
@@ -155,15 +156,15 @@ class ExistsTest : public OfflineTest {
 
 TEST_F(ExistsTest, StaysHereUntilSomebodyDecides) {
   meet(nullptr);
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
-  EXPECT_EQ((*alice_)->syncer->rejected()[0].why.reason(), "exists");
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected_work().list().size() == 1; }));
+  EXPECT_EQ((*alice_)->syncer->rejected_work().list()[0].why.reason(), "exists");
   EXPECT_EQ((*alice_)->board->get(), Value::object({{"mine", 1}, {"both", "alice"}, {"later", 2}}));
   EXPECT_EQ((*bob_)->board->get(), Value::object({{"theirs", 3}, {"both", "bob"}}));
 }
 
 TEST_F(ExistsTest, IsListedByTheNextRunBeforeThatFindsAHub) {
   meet(nullptr);
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected_work().list().size() == 1; }));
   const auto run_again = [&] {
     save(*alice_);
     network_.part({alice_->node}, simulation::Partition::kBreak);
@@ -172,15 +173,16 @@ TEST_F(ExistsTest, IsListedByTheNextRunBeforeThatFindsAHub) {
     ASSERT_TRUE(until([&] { return (*alice_)->board || (*alice_)->failed; }));
   };
   run_again();
-  ASSERT_EQ((*alice_)->syncer->rejected().size(), 1u);
-  EXPECT_EQ((*alice_)->syncer->rejected()[0].id, 0u);
-  EXPECT_EQ((*alice_)->syncer->rejected()[0].why.reason(), "exists");
+  ASSERT_EQ((*alice_)->syncer->rejected_work().list().size(), 1u);
+  EXPECT_EQ((*alice_)->syncer->rejected_work().list()[0].id, 0u);
+  EXPECT_EQ((*alice_)->syncer->rejected_work().list()[0].why.reason(), "exists");
   std::optional<Result<void>> dropped;
-  (*alice_)->syncer->discard(kBoard, 0, [&](Result<void> result) { dropped = result; });
+  (*alice_)->syncer->rejected_work().discard(kBoard, 0,
+                                             [&](Result<void> result) { dropped = result; });
   ASSERT_TRUE(until([&] { return dropped.has_value(); }));
   EXPECT_TRUE(dropped->ok());
   run_again();
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 TEST_F(ExistsTest, CanBeRenamed) {
@@ -196,8 +198,8 @@ TEST_F(ExistsTest, CanBeRenamed) {
   EXPECT_EQ(at_hub(kOther), mine);
   save(*alice_);
   crash(*alice_);
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->urls().size() == 1; }));
-  EXPECT_EQ((*alice_)->syncer->urls()[0], kOther);
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->copies().urls().size() == 1; }));
+  EXPECT_EQ((*alice_)->syncer->copies().urls()[0], kOther);
 }
 
 TEST_F(ExistsTest, CanBecomeOne) {
@@ -215,7 +217,7 @@ TEST_F(ExistsTest, CanBecomeOneAlsoWhereItIsLargerThanAMessage) {
        {{"a", large}, {"b", large}, {"c", large}});
   ASSERT_TRUE(until([&] { return settled(*alice_); }));
   EXPECT_EQ(at_hub()->members().size(), 6u);
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 TEST_F(ExistsTest, CanGiveWay) {

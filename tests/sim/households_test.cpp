@@ -88,8 +88,8 @@ class HouseholdScenario {
     log::info("test", "--- " + actor.peer.node.name() + " " + event);
   }
   static void send(const Actor& actor, const char* method, Value parameters) {
-    actor.peer.client().execute(std::string(peer::kCommandUrl), method, std::move(parameters),
-                                [](const Result<Value>&) {});
+    actor.peer.client().calls().execute(std::string(peer::kCommandUrl), method,
+                                        std::move(parameters), [](const Result<Value>&) {});
   }
   /// The household and its children on `peer`.
   std::set<std::string> urls_at(const SimulatedPeer& peer) const {
@@ -177,10 +177,11 @@ class HouseholdScenario {
     const Write made{home_ + "/album" + std::to_string(random_.below(6)),
                      "w" + std::to_string(++writes_)};
     note(actor, "creates " + made.first + " with " + made.second);
-    actor.peer.client().create(made.first, Value::object({{made.second, kSecret + made.second}}),
-                               {}, [&actor, made](const Result<sync::Syncer::Object>& created) {
-                                 if (created.ok()) actor.acknowledged.insert(made);
-                               });
+    actor.peer.client().copies().create(made.first,
+                                        Value::object({{made.second, kSecret + made.second}}), {},
+                                        [&actor, made](const Result<sync::Object>& created) {
+                                          if (created.ok()) actor.acknowledged.insert(made);
+                                        });
   }
 
   void write(Actor& actor) {
@@ -189,10 +190,11 @@ class HouseholdScenario {
     const Write made{*std::next(urls.begin(), static_cast<int>(random_.below(urls.size()))),
                      "w" + std::to_string(++writes_)};
     note(actor, "writes " + made.second + " in " + made.first);
-    actor.peer.client().edit(made.first, {}, {{"set", "/" + made.second, kSecret + made.second}},
-                             [&actor, made](const auto& written) {
-                               if (written.ok()) actor.acknowledged.insert(made);
-                             });
+    actor.peer.client().calls().edit(made.first, {},
+                                     {{"set", "/" + made.second, kSecret + made.second}},
+                                     [&actor, made](const auto& written) {
+                                       if (written.ok()) actor.acknowledged.insert(made);
+                                     });
   }
 
   /// An owner kicks, demotes or invites `member`, or any lasting member removes it with the code.
@@ -213,7 +215,7 @@ class HouseholdScenario {
     }
     if (roll < 6) {
       note(*by, "kicks " + member.peer.node.name());
-      return by->peer.client().kick(home_, identity, "", [](const Result<void>&) {});
+      return by->peer.client().calls().kick(home_, identity, "", [](const Result<void>&) {});
     }
     const char* const role = roll < 8 ? "reader" : "writer";
     note(*by, "makes " + member.peer.node.name() + " a " + role);

@@ -20,7 +20,7 @@ class LifecycleTest : public OfflineTest {
   /// Deletes the board and makes another.
   void replace(Machine& by) {
     bool is_answered = false;
-    by->syncer->remove(kBoard, [&](const Result<void>&) { is_answered = true; });
+    by->syncer->copies().remove(kBoard, [&](const Result<void>&) { is_answered = true; });
     ASSERT_TRUE(until([&] { return is_answered; }));
     by->create({{"title", "second"}});
     wait();
@@ -48,7 +48,7 @@ TEST_F(LifecycleTest, WhatWasWrittenToAnObjectThatCouldNotBeginIsParked) {
   wait();
   alice.disk->set_full(true);
   alice->create(Value::object());
-  ASSERT_TRUE(until([&] { return !alice->syncer->urls().empty(); }));
+  ASSERT_TRUE(until([&] { return !alice->syncer->copies().urls().empty(); }));
   alice->subscribe();
   ASSERT_TRUE(until([&] { return alice->board.has_value(); }));
   (*alice->board)["early"] = 1;
@@ -76,7 +76,7 @@ TEST_F(LifecycleTest, ACreateThatIsRepeatedTwoDeletionsLaterRevivesNothing) {
   start_hub();
   ASSERT_TRUE(until([&] { return at_hub().has_value(); }));
   replace(alice);
-  alice->syncer->remove(kBoard, ignore);
+  alice->syncer->copies().remove(kBoard, ignore);
   wait();
   alice.node->crash();
   alice.disk->restore(backup);
@@ -96,11 +96,11 @@ TEST_F(LifecycleTest, ACopyEndsWhoseChannelARefusedSubscriptionTookAway) {
   alice.create(Value::object());
   // These arrive when the channel is open, and leave before that is known here.
   world_.run_for(delay);
-  alice.syncer->remove(kBoard, ignore);
+  alice.syncer->copies().remove(kBoard, ignore);
   alice.subscribe();
   wait();
   ASSERT_TRUE(alice.board);
-  EXPECT_TRUE(alice.syncer->urls().empty());
+  EXPECT_TRUE(alice.syncer->copies().urls().empty());
 }
 
 // Channels are counted anew with each connection, and questions with each load of a room.
@@ -112,12 +112,13 @@ TEST_F(LifecycleTest, ALateReplyIsNotTakenForThatToAnotherCall) {
   const Handle handling = alice->syncer->talk(kBoard).handle(
       "execute:draw", [&](const auto&, const auto& reply) { replies.push_back(reply); });
   wait();
-  bob->syncer->execute(kBoard, "draw", {}, [](const auto&) {});
+  bob->syncer->calls().execute(kBoard, "draw", {}, [](const auto&) {});
   wait();
   hub_.restart();
   world_.run_for(seconds(90));
   Value drawn;
-  bob->syncer->execute(kBoard, "draw", {}, [&](const auto& result) { drawn = result.value(); });
+  bob->syncer->calls().execute(kBoard, "draw", {},
+                               [&](const auto& result) { drawn = result.value(); });
   wait();
   ASSERT_EQ(replies.size(), 2U);
   replies[0](Value("first"));
@@ -129,12 +130,12 @@ TEST_F(LifecycleTest, ALateReplyIsNotTakenForThatToAnotherCall) {
 TEST_F(LifecycleTest, ANoIsStillToldWhereAskingAgainCouldNotBeStored) {
   start_hub();
   Machine& alice = owner(kAlice);
-  alice->syncer->invite(kBoard, kBob, ignore);
+  alice->syncer->calls().invite(kBoard, kBob, ignore);
   wait();
-  machine(kBob)->syncer->decline(kBoard, bus::kInvitation, "no time", ignore);
+  machine(kBob)->syncer->calls().decline(kBoard, bus::kInvitation, "no time", ignore);
   wait();
   hub_disk_.set_full(true);
-  alice->syncer->invite(kBoard, kBob, ignore);
+  alice->syncer->calls().invite(kBoard, kBob, ignore);
   wait();
   crash(alice);
   int told = 0;
@@ -154,7 +155,8 @@ TEST_F(LifecycleTest, ARoomThatWasLoadedOnlyToSayNoIsUnloaded) {
     hub = process.get();
     return process;
   });
-  machine(kBob)->syncer->read(kBoard, {}, [](const auto& read) { EXPECT_FALSE(read.ok()); });
+  machine(kBob)->syncer->calls().read(kBoard, {},
+                                      [](const auto& read) { EXPECT_FALSE(read.ok()); });
   wait();
   EXPECT_EQ(hub->objects_loaded(), 1U);
   world_.run_for(table::kIdleBeforeUnload);

@@ -29,7 +29,7 @@ struct ClientProcess {
   ClientProcess(Node& on, simulation::Network& network, const std::string& identity,
                 std::unique_ptr<storage::Storage> disk, ConflictHook hook = nullptr)
       : node(on), storage(std::move(disk)), connector(network.connector(on)) {
-    sync::Syncer::Options options{
+    sync::Options options{
         .link = {.url = std::string("ws://") + kHub + "/sync", .identity = identity, .token = {}}};
     options.strict_lists = false;
     options.storage = storage.get();
@@ -43,13 +43,13 @@ struct ClientProcess {
   }
 
   void create(const Value& initial, const Value& access = "open", const Value& schema = Value()) {
-    syncer->create(kBoard, initial, {.access = access, .schema = schema},
-                   [this](auto result) { take(result); });
+    syncer->copies().create(kBoard, initial, {.access = access, .schema = schema},
+                            [this](auto result) { take(result); });
   }
   void subscribe(const std::string& url = kBoard) {
-    syncer->subscribe(url, [this](auto result) { take(result); });
+    syncer->copies().subscribe(url, [this](auto result) { take(result); });
   }
-  void take(const Result<sync::Syncer::Object>& result) {
+  void take(const Result<sync::Object>& result) {
     if (result.ok()) {
       board.emplace(*result);
     } else {
@@ -140,12 +140,12 @@ class OfflineTest : public ::testing::Test {
   }
   void save(Machine& machine) {
     bool saved = false;
-    machine->syncer->save([&](const Result<void>& result) { saved = result.ok(); });
+    machine->syncer->copies().save([&](const Result<void>& result) { saved = result.ok(); });
     ASSERT_TRUE(until([&] { return saved; }));
   }
   static std::set<Path> rejected_paths(const Machine& machine) {
     std::set<Path> paths;
-    for (const RejectedEdit& parked : machine->syncer->rejected())
+    for (const RejectedEdit& parked : machine->syncer->rejected_work().list())
       for (const Change& change : parked.changes) paths.insert(change.path);
     return paths;
   }

@@ -54,7 +54,7 @@ TEST_F(OfflineTest, AHubInReachAnswersForItself) {
   alice->create({{"title", "mine"}});
   ASSERT_TRUE(until([&] { return alice->failed.has_value(); }));
   EXPECT_EQ(alice->failed->reason(), "exists");
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(OfflineTest, WhatWasSeenIsReadableWithoutAHub) {
@@ -132,7 +132,8 @@ TEST_P(OldRightsTest, WhatAHubWithAnOldBackupDoesNotTakeBackIsParked) {
   const storage::Contents backup = hub_disk_.durable();
   const DataObject& board = *alice->board;
   bool open = false;
-  bob->syncer->set_access(kBoard, "open", 0, [&](const Result<void>& set) { open = set.ok(); });
+  bob->syncer->calls().set_access(kBoard, "open", 0,
+                                  [&](const Result<void>& set) { open = set.ok(); });
   ASSERT_TRUE(until([&] { return open; }));
   world_.run_for(seconds(1));
   board["a"] = 1;
@@ -145,7 +146,8 @@ TEST_P(OldRightsTest, WhatAHubWithAnOldBackupDoesNotTakeBackIsParked) {
   const std::uint64_t before = network_.messages_delivered();
   ASSERT_TRUE(until([&] { return network_.messages_delivered() >= before + GetParam(); }));
   network_.break_connections(hub_, *alice.node);
-  ASSERT_TRUE(until([&] { return !alice->syncer->rejected().empty() && settled(alice); }));
+  ASSERT_TRUE(
+      until([&] { return !alice->syncer->rejected_work().list().empty() && settled(alice); }));
   EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"a"}});
   EXPECT_EQ(board.get(), Value::object());
 }
@@ -158,7 +160,7 @@ class StolenIdTest : public OfflineTest {
     crdt::Doc forged({.client = from->board->live()->doc().client()});
     crdt::Map(**forged.root("data", crdt::TypeKind::kMap)).set("bob", Value(1));
     network_.part(hub_, *from.node, simulation::Partition::kBreak);
-    ASSERT_TRUE(thief->syncer->import(kBoard, forged.encode_state_as_update_v1()).ok());
+    ASSERT_TRUE(thief->syncer->copies().import(kBoard, forged.encode_state_as_update_v1()).ok());
     ASSERT_TRUE(until([&] { return settled(thief); }));
   }
 };
@@ -178,7 +180,7 @@ TEST_F(StolenIdTest, WhatIsWrittenUnderItIsMadeAnew) {
   const Value all = Value::object({{"bob", 1}, {"first", 1}, {"second", 2}});
   EXPECT_TRUE(until([&] { return settled(alice) && at_hub() == all; }));
   EXPECT_EQ(alice->board->get(), all);
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(StolenIdTest, UnsubscribingWaitsForWhatIsMadeAnewToo) {
@@ -197,11 +199,12 @@ TEST_F(StolenIdTest, UnsubscribingWaitsForWhatIsMadeAnewToo) {
   network_.set_link(hub_, *alice.node, slow);
   ASSERT_TRUE(until([&] { return alice->syncer->connected(); }));
   bool done = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { done = result.ok(); });
   ASSERT_TRUE(until([&] { return done; }));
   world_.run_for(seconds(1));
   EXPECT_EQ(at_hub(), Value::object({{"bob", 1}, {"a", 1}}));
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(StolenIdTest, WhatIsMadeAnewGoesUpOnceAlsoWhereTheDiskIsFull) {
@@ -248,7 +251,7 @@ TEST_F(OfflineTest, AnObjectThatCannotBeStoredDoesNotBegin) {
   alice.disk->set_full(true);
   alice->create({{"title", "Plan"}});
   ASSERT_TRUE(until([&] { return alice->failed.has_value(); }));
-  EXPECT_TRUE(alice->syncer->urls().empty());
+  EXPECT_TRUE(alice->syncer->copies().urls().empty());
   alice.disk->set_full(false);
   alice->create({{"title", "Plan B"}});
   ASSERT_TRUE(until([&] { return alice->board.has_value(); }));
@@ -265,9 +268,10 @@ TEST_F(OfflineTest, UnsubscribingWithoutAHubParksWhatItLacksAtOnce) {
   ASSERT_TRUE(until([&] { return !alice->syncer->connected(); }));
   (*alice->board)["b"] = 2;
   bool done = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { done = result.ok(); });
   EXPECT_TRUE(until([&] { return done; }, seconds(1)));  // Once it is stored.
-  EXPECT_TRUE(alice->syncer->urls().empty());
+  EXPECT_TRUE(alice->syncer->copies().urls().empty());
   EXPECT_TRUE(until([&] { return rejected_paths(alice) == std::set<Path>{{"b"}}; }));
 }
 
@@ -284,13 +288,14 @@ TEST_P(LeavingTest, WhatIsWrittenMeanwhileGoesUpAndIsNotParkedToo) {
   network_.set_link(hub_, *alice.node, slow);
   (*alice->board)["a"] = 1;
   bool done = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { done = result.ok(); });
   world_.run_for(milliseconds(10 * GetParam()));
   (*alice->board)["b"] = 2;
   ASSERT_TRUE(until([&] { return done; }));
   world_.run_for(seconds(1));
   EXPECT_EQ(at_hub(), Value::object({{"a", 1}, {"b", 2}}));
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_P(LeavingTest, EndsThoughNothingIsAcknowledged) {
@@ -305,7 +310,8 @@ TEST_P(LeavingTest, EndsThoughNothingIsAcknowledged) {
   (*alice->board)["a"] = 1;
   world_.run_for(milliseconds(100 * GetParam()));
   bool done = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { done = result.ok(); });
   EXPECT_TRUE(until([&] { return done; }, seconds(100)));
 }
 INSTANTIATE_TEST_SUITE_P(Times, LeavingTest, ::testing::Range<std::uint64_t>(0, 20, 3));
@@ -341,7 +347,7 @@ TEST_P(LargeObjectTest, IsThereWholeOnceItIsFlushed) {
 
 TEST_P(LargeObjectTest, IsThereWholeOnceItIsUnsubscribed) {
   begin();
-  (*alice_)->syncer->unsubscribe(kBoard, take());
+  (*alice_)->syncer->copies().unsubscribe(kBoard, take());
   ASSERT_TRUE(until([&] { return done_; }));
   EXPECT_EQ(at_hub()->members().size(), 30u);
 }
@@ -353,8 +359,8 @@ TEST_P(LargeObjectTest, WhatTheHubLacksIsParkedWhereTheNextProcessLeavesWithoutA
   crash(*alice_);
   (*alice_)->subscribe();
   ASSERT_TRUE(until([&] { return (*alice_)->board.has_value(); }));
-  (*alice_)->syncer->unsubscribe(kBoard, take());
-  ASSERT_TRUE(until([&] { return done_ && !(*alice_)->syncer->rejected().empty(); }));
+  (*alice_)->syncer->copies().unsubscribe(kBoard, take());
+  ASSERT_TRUE(until([&] { return done_ && !(*alice_)->syncer->rejected_work().list().empty(); }));
   const std::set<Path> parked = rejected_paths(*alice_);
   const Value there = at_hub().value_or(Value::object());
   EXPECT_GE(parked.size() + there.members().size(), 30u);
@@ -369,7 +375,7 @@ TEST_F(OfflineTest, WhoDeletedAnObjectCreatesAnotherAtOnce) {
   alice->create({{"title", "Plan"}});
   ASSERT_TRUE(until([&] { return settled(alice); }));
   alice->board.reset();
-  alice->syncer->remove(kBoard, [&](const Result<void>& removed) {
+  alice->syncer->copies().remove(kBoard, [&](const Result<void>& removed) {
     ASSERT_TRUE(removed.ok());
     alice->create({{"title", "Plan B"}});
   });
@@ -383,7 +389,7 @@ TEST_F(OfflineTest, WhatADeletedObjectLacksIsParkedAlsoWhereAnotherBeginsAtOnce)
   Machine& alice = machine(kAlice);
   alice->create({{"title", "Plan"}});
   ASSERT_TRUE(until([&] { return settled(alice); }));
-  alice->syncer->remove(kBoard, [&](const Result<void>& removed) {
+  alice->syncer->copies().remove(kBoard, [&](const Result<void>& removed) {
     ASSERT_TRUE(removed.ok());
     alice->board.reset();
     alice->create({{"title", "Plan B"}});
@@ -403,8 +409,8 @@ TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull)
   hub_.crash();
   ASSERT_TRUE(until([&] { return !alice->syncer->connected(); }));
   (*alice->board)["list"].push_back("once");
-  alice->syncer->unsubscribe(kBoard, [](const Result<void>&) {});
-  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
+  alice->syncer->copies().unsubscribe(kBoard, [](const Result<void>&) {});
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected_work().list().size() == 1; }));
   alice->board.reset();
   hub_.restart();
   alice->subscribe();
@@ -412,14 +418,15 @@ TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull)
   save(alice);
   // That it is parked no more is not in her file when she crashes.
   alice.disk->set_full(true);
-  alice->syncer->resume(kBoard, alice->syncer->rejected()[0].id, [](const Result<void>&) {});
+  alice->syncer->rejected_work().resume(kBoard, alice->syncer->rejected_work().list()[0].id,
+                                        [](const Result<void>&) {});
   world_.run_for(seconds(3));
   crash(alice);
   alice.disk->set_full(false);
   alice->subscribe();
   ASSERT_TRUE(until([&] { return settled(alice); }));
   EXPECT_EQ(at_hub(), Value::object({{"list", Value::array()}}));
-  EXPECT_EQ(alice->syncer->rejected().size(), 1u);
+  EXPECT_EQ(alice->syncer->rejected_work().list().size(), 1u);
 }
 
 // ---- every moment to end at ---------------------------------------------------------------------
@@ -443,7 +450,7 @@ class Writer {
     if (promises_.made >= 12) return;
     const int mark = ++promises_.made;
     (*process_.board)["list"].push_back(mark);
-    process_.syncer->save([this, mark](const Result<void>& saved) {
+    process_.syncer->copies().save([this, mark](const Result<void>& saved) {
       if (saved.ok()) promises_.saved.insert(mark);
     });
     process_.syncer->flush([this, mark](const Result<void>& flushed) {
@@ -557,18 +564,18 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasDeletedAreParkedAndOutliveTheProcess) 
   Machine& alice = cut_off(kAlice);
   (*alice->board)["b"] = 2;
   bool deleted = false;
-  bob->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
+  bob->syncer->copies().remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected_work().list().size() == 1; }));
   save(alice);
   crash(alice);
-  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
-  const RejectedEdit parked = alice->syncer->rejected()[0];
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected_work().list().size() == 1; }));
+  const RejectedEdit parked = alice->syncer->rejected_work().list()[0];
   EXPECT_EQ(parked.why.code(), Code::kGone);
   ASSERT_EQ(parked.changes.size(), 1u);
   EXPECT_EQ(parked.changes[0].path, Path{"b"});
-  EXPECT_TRUE(alice->syncer->urls().empty());
+  EXPECT_TRUE(alice->syncer->copies().urls().empty());
   // On an object that is made anew it can be made again.
   bob->board.reset();
   bob->create({{"a", 9}});
@@ -576,16 +583,17 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasDeletedAreParkedAndOutliveTheProcess) 
   alice->subscribe();
   ASSERT_TRUE(until([&] { return settled(alice); }));
   std::optional<Result<void>> resumed;
-  alice->syncer->resume(kBoard, parked.id, [&](Result<void> result) { resumed = result; });
+  alice->syncer->rejected_work().resume(kBoard, parked.id,
+                                        [&](Result<void> result) { resumed = result; });
   ASSERT_TRUE(until([&] { return resumed && settled(alice); }));
   EXPECT_TRUE(resumed->ok());
   EXPECT_EQ(alice->board->get(), Value::object({{"a", 9}, {"b", 2}}));
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
   save(alice);
   crash(alice);
   alice->subscribe();
   ASSERT_TRUE(until([&] { return settled(alice); }));
-  EXPECT_TRUE(alice->syncer->rejected().empty());
+  EXPECT_TRUE(alice->syncer->rejected_work().list().empty());
 }
 
 TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMade) {
@@ -598,18 +606,20 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMa
   (*alice->board)["secret"].remove();
   (*alice->board)["steps"].push_back("paint");
   bool deleted = false;
-  bob->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
+  bob->syncer->copies().remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
   bob->board.reset();
   bob->create(first);
   ASSERT_TRUE(until([&] { return settled(bob); }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return settled(alice) && !alice->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ(alice->board->get(), first);
-  for (const RejectedEdit& parked : alice->syncer->rejected())
-    alice->syncer->resume(kBoard, parked.id,
-                          [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
-  ASSERT_TRUE(until([&] { return settled(alice) && alice->syncer->rejected().empty(); }));
+  for (const RejectedEdit& parked : alice->syncer->rejected_work().list())
+    alice->syncer->rejected_work().resume(kBoard, parked.id,
+                                          [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
+  ASSERT_TRUE(
+      until([&] { return settled(alice) && alice->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ(alice->board->get(), Value::object({{"steps", Value::array({"buy", "saw", "paint"})}}));
 }
 
@@ -621,7 +631,8 @@ TEST_F(OfflineTest, LeavingEndsWithTheConnection) {
   network_.part({alice.node}, simulation::Partition::kStall);
   (*alice->board)["a"] = 1;
   bool done = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { done = result.ok(); });
   world_.run_for(milliseconds(100));
   EXPECT_FALSE(done);  // It may be acknowledged yet.
   hub_.crash();
@@ -640,12 +651,13 @@ TEST_F(OfflineTest, ACreateThatIsRepeatedDoesNotReviveWhatWasDeleted) {
   start_hub();
   ASSERT_TRUE(until([&] { return at_hub().has_value(); }));
   bool deleted = false;
-  alice->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
+  alice->syncer->copies().remove(kBoard,
+                                 [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
   alice.node->crash();
   alice.disk->restore(backup);
   alice.node->restart();
-  ASSERT_TRUE(until([&] { return !alice->syncer->rejected().empty(); }));
+  ASSERT_TRUE(until([&] { return !alice->syncer->rejected_work().list().empty(); }));
   world_.run_for(seconds(5));
   EXPECT_FALSE(at_hub().has_value());
 }

@@ -139,7 +139,8 @@ class PartialStorm : SimulatedHubs {
     Value initial =
         Value::parse(R"({"table": [], "staff": [], "notes": {}, "rooms": {"a": [], "b": []}})");
     initial.set("hands", std::move(hands));
-    seats_[0]->syncer->create(kGame, initial, {.access = game_rules(hidden_)}, [](const auto&) {});
+    seats_[0]->syncer->copies().create(kGame, initial, {.access = game_rules(hidden_)},
+                                       [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
     for (std::size_t index = 1; index < seats_.size(); ++index)
       seats_[index].only = selection_number(index % 2);
@@ -154,10 +155,9 @@ class PartialStorm : SimulatedHubs {
       const auto process = std::make_shared<Seat::Process>();
       process->storage = disk.open();
       process->connector = tapped(network.connector(node), seat);
-      sync::Syncer::Options options{
-          .link = {.url = "ws://hub" + std::to_string(index % kHubs) + ":1/sync",
-                   .identity = seat_identity(index),
-                   .token = {}}};
+      sync::Options options{.link = {.url = "ws://hub" + std::to_string(index % kHubs) + ":1/sync",
+                                     .identity = seat_identity(index),
+                                     .token = {}}};
       options.strict_lists = false;
       options.storage = process->storage.get();
       process->syncer = std::make_unique<sync::Syncer>(node, node, node.random(),
@@ -168,9 +168,12 @@ class PartialStorm : SimulatedHubs {
   }
 
   void open(Seat& seat) {
-    seat->syncer->subscribe(kGame, seat.only, [&seat](const Result<sync::Syncer::Object>& copy) {
-      if (copy.ok() && !seat.process.expired()) seat->game.emplace(*copy);
-    });
+    seat->syncer->copies().subscribe(
+        kGame,
+        [&seat](const Result<sync::Object>& copy) {
+          if (copy.ok() && !seat.process.expired()) seat->game.emplace(*copy);
+        },
+        seat.only);
     ASSERT_TRUE(world.run_until([&] { return seat->game.has_value(); }, std::chrono::minutes(2)));
   }
 
@@ -186,8 +189,9 @@ class PartialStorm : SimulatedHubs {
     for (Seat& seat : seats_)
       std::erase_if(seat.forbidden, [&](const auto& one) { return (hidden & one.second) == 0; });
     // A request that failed may still take effect, so the same one follows.
-    while (!succeeds(
-        [&](auto done) { seats_[0]->syncer->set_access(kGame, game_rules(hidden), 0, done); }))
+    while (!succeeds([&](auto done) {
+      seats_[0]->syncer->calls().set_access(kGame, game_rules(hidden), 0, done);
+    }))
       world.run_for(std::chrono::seconds(30));
     hidden_ = hidden;
   }
@@ -200,7 +204,7 @@ class PartialStorm : SimulatedHubs {
     if (event < 4) {
       change_rules(static_cast<unsigned>(random.below(kAllSecrets + 1)));
     } else if (event < 6) {
-      seats_[0]->syncer->compact(kGame, [](const auto&) {});
+      seats_[0]->syncer->calls().compact(kGame, [](const auto&) {});
     } else if (event < 9 && index != 0) {
       network.part({seat.node}, simulation::Partition::kBreak);
     } else if (event < 11) {
@@ -214,7 +218,7 @@ class PartialStorm : SimulatedHubs {
     } else if (event < 13) {
       move_objects(random.below(kHubs), random.below(kHubs));
     } else if (event < 15) {
-      ASSERT_TRUE(succeeds([&](auto done) { seat->syncer->save(done); }));
+      ASSERT_TRUE(succeeds([&](auto done) { seat->syncer->copies().save(done); }));
       seat.node->crash();
       seat.node->restart();
       open(seat);
@@ -296,8 +300,8 @@ class PartialStorm : SimulatedHubs {
 
   void audit() {
     std::optional<Result<Value>> stored;
-    seats_[0]->syncer->read(kGame, {},
-                            [&](Result<Value> value) { stored.emplace(std::move(value)); });
+    seats_[0]->syncer->calls().read(kGame, {},
+                                    [&](Result<Value> value) { stored.emplace(std::move(value)); });
     ASSERT_TRUE(world.run_until([&] { return stored.has_value(); }, std::chrono::minutes(2)));
     const Value content = std::move(*stored).take_or_throw();
     const Value journal = journal_of(seats_[0]);
@@ -312,7 +316,7 @@ class PartialStorm : SimulatedHubs {
       EXPECT_EQ(journal_of(seat), has_journal ? journal : Value::object());
       // An edit is parked only if its place has left the copy, and a compaction or a crash follows.
       std::string reported;
-      for (const RejectedEdit& parked : seat->syncer->rejected()) {
+      for (const RejectedEdit& parked : seat->syncer->rejected_work().list()) {
         EXPECT_TRUE(parked.why.reason() == "compacted" || parked.why.reason() == "view_changed")
             << parked.why.message();
         for (const Change& change : parked.changes) reported += to_value(change).to_json();

@@ -28,12 +28,13 @@ class PartialSim : public OfflineTest {
   }
   void select(const Value& only) {
     alice_->board.reset();
-    alice_->syncer->subscribe(kBoard, only, [this](const auto& copy) { alice_->take(copy); });
+    alice_->syncer->copies().subscribe(
+        kBoard, [this](const auto& copy) { alice_->take(copy); }, only);
     ASSERT_TRUE(until([&] { return alice_->board || alice_->failed; }));
   }
   void set_access(const Value& access) {
-    bob_->syncer->set_access(kBoard, access, 0,
-                             [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
+    bob_->syncer->calls().set_access(kBoard, access, 0,
+                                     [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
     world_.run_for(seconds(1));
   }
   void go_offline() {
@@ -210,7 +211,7 @@ TEST_F(PartialSim, EditsOfALeftPathSurviveACompaction) {
   board()["a"]["items"][0].remove();
   board()["a"]["n"] = 1;
   select(Value::array({"/b"}));
-  bob_->syncer->compact(kBoard, [](const auto&) {});
+  bob_->syncer->calls().compact(kBoard, [](const auto&) {});
   world_.run_for(seconds(5));
   expect(R"({"a": {"items": [], "n": 1}, "b": 0})", R"({"b": 0})");
   EXPECT_EQ(alice_->refused, Reasons{});
@@ -221,7 +222,7 @@ TEST_F(PartialSim, ADeletionInANewlyHiddenPathIsReportedAfterACompaction) {
   go_offline();
   board()["a"]["n"].remove();
   set_access(hiding("/a"));
-  bob_->syncer->compact(kBoard, [](const auto&) {});
+  bob_->syncer->calls().compact(kBoard, [](const auto&) {});
   world_.run_for(seconds(5));
   expect(R"({"a": {"n": 0}})", "{}");
   EXPECT_EQ(rejected_paths(alice_), (std::set<Path>{{"a", "n"}}));
@@ -234,7 +235,8 @@ TEST_F(PartialSim, ARejectedEditOfANewlyHiddenPathIsParkedWithItsContent) {
   set_access(hiding("/a", R"("read", "write")"));
   expect(R"({"a": {"log": []}, "b": 0})", R"({"b": 0})");
   ASSERT_EQ(rejected_paths(alice_), (std::set<Path>{{"a", "log"}}));
-  EXPECT_EQ(alice_->syncer->rejected().at(0).changes.at(0).inserted, Value::array({"mine"}));
+  EXPECT_EQ(alice_->syncer->rejected_work().list().at(0).changes.at(0).inserted,
+            Value::array({"mine"}));
 }
 
 TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
@@ -247,7 +249,7 @@ TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
   select({});
   const char* const all = R"({"open": ["offline"], "secret": {"a": 1}})";
   expect(all, all);
-  EXPECT_TRUE(alice_->syncer->rejected().empty());
+  EXPECT_TRUE(alice_->syncer->rejected_work().list().empty());
 }
 
 TEST_F(PartialSim, ANodeOutlivesAChangeOfView) {
@@ -276,7 +278,7 @@ TEST_F(PartialSim, EditsOfAPathArriveAfterTheSelectionHasLeftIt) {
   save(alice_);
   crash(alice_);
   world_.run_for(seconds(5));
-  EXPECT_TRUE(alice_->syncer->rejected().empty());
+  EXPECT_TRUE(alice_->syncer->rejected_work().list().empty());
 }
 
 TEST_F(PartialSim, WhatIsNotSelectedCannotBeRemovedOrOverwritten) {
@@ -347,8 +349,8 @@ TEST_F(PartialSim, ACreatorLosesWhatTheRulesHideFromIt) {
 TEST_F(PartialSim, AnObjectThatWasOpenedOfflineMergesIntoOneWithHiddenPaths) {
   const Value initial = Value::parse(R"({"list": [], "secret": []})");
   const auto open = [&](Machine& machine) {
-    machine->syncer->open(kBoard, initial, {.access = hiding("/secret")},
-                          [&machine](const auto& copy) { machine->take(copy); });
+    machine->syncer->copies().open(kBoard, initial, {.access = hiding("/secret")},
+                                   [&machine](const auto& copy) { machine->take(copy); });
     ASSERT_TRUE(until([&] { return machine->board.has_value(); }));
   };
   open(bob_);

@@ -32,7 +32,7 @@ Participant::Participant(simulation::Node& node, Shared& shared, std::size_t ind
                shared.oracle, shared.recording),
       storage_(std::move(disk)) {
   connector_ = tapped(shared.network.connector(node), witness_);
-  sync::Syncer::Options options{
+  sync::Options options{
       .link = {.url = "ws://" + shared.hub + "/sync", .identity = identity_of(index), .token = {}}};
   options.hooks = hooks();
   options.strict_lists = false;
@@ -93,7 +93,7 @@ std::optional<DataObject> Participant::settled(const std::string& url) const {
 
 std::string Participant::rejected() const {
   std::string text;
-  for (const RejectedEdit& parked : syncer_->rejected())
+  for (const RejectedEdit& parked : syncer_->rejected_work().list())
     for (const Change& change : parked.changes) text += to_value(change).to_json() + "\n";
   return text;
 }
@@ -123,20 +123,22 @@ void Participant::leave() {
   visit_.reset();
   copies_.clear();
   for (auto& [url, one] : visitors_) one.let_go();
-  for (const std::string& url : syncer_->urls())
-    calls_.make<void>("leave " + url, {}, [&](auto done) { syncer_->unsubscribe(url, done); });
+  for (const std::string& url : syncer_->copies().urls())
+    calls_.make<void>("leave " + url, {},
+                      [&](auto done) { syncer_->copies().unsubscribe(url, done); });
 }
 
 void Participant::discard_rejected() {
   for (const auto& [url, one] : visitors_) one.check_written(rejected());
-  for (const RejectedEdit& one : syncer_->rejected())
-    calls_.make<void>("drop", {}, [&](auto done) { syncer_->discard(one.url, one.id, done); });
+  for (const RejectedEdit& one : syncer_->rejected_work().list())
+    calls_.make<void>("drop", {},
+                      [&](auto done) { syncer_->rejected_work().discard(one.url, one.id, done); });
   // A copy that has ended is freed when the next one ends, and so is the last change that a hub
   // sent: let the last be small ones.
   const std::string last = "comm://sim/last-of-" + node_.name();
-  syncer_->create(last, Value::object(), {}, [this, last](const auto&) {
-    syncer_->edit(last, {}, {{"set", "/a", 1}}, [](const auto&) {});
-    calls_.make<void>("delete", {}, [&](auto done) { syncer_->remove(last, done); });
+  syncer_->copies().create(last, Value::object(), {}, [this, last](const auto&) {
+    syncer_->calls().edit(last, {}, {{"set", "/a", 1}}, [](const auto&) {});
+    calls_.make<void>("delete", {}, [&](auto done) { syncer_->copies().remove(last, done); });
   });
 }
 
@@ -149,7 +151,7 @@ std::int64_t Participant::weigh_syncer() {
 
 void Participant::get(const PlannedObject& planned) {
   copies_[planned.url].retry.reset();
-  syncer_->subscribe(planned.url, [this, &planned](Result<sync::Syncer::Object> object) {
+  syncer_->copies().subscribe(planned.url, [this, &planned](Result<sync::Object> object) {
     if (!object.ok() && object.error().code() == Code::kNotFound && planned.owner == index_) {
       create(planned);
     } else {
@@ -161,12 +163,12 @@ void Participant::get(const PlannedObject& planned) {
 void Participant::create(const PlannedObject& planned) {
   sync::CreateRequest request{.access = planned.access(), .schema = planned.schema()};
   for (const std::size_t invited : planned.invited) request.invite.push_back(identity_of(invited));
-  syncer_->create(
+  syncer_->copies().create(
       planned.url, kInitial, std::move(request),
-      [this, &planned](Result<sync::Syncer::Object> object) { got(planned, std::move(object)); });
+      [this, &planned](Result<sync::Object> object) { got(planned, std::move(object)); });
 }
 
-void Participant::got(const PlannedObject& planned, Result<sync::Syncer::Object> object) {
+void Participant::got(const PlannedObject& planned, Result<sync::Object> object) {
   if (left_) return;
   Copy& copy = copies_[planned.url];
   if (!object.ok()) {
@@ -203,13 +205,13 @@ void Participant::tick() {
 }
 
 void Participant::settle_held() {
-  for (const RejectedEdit& parked : syncer_->rejected()) {
+  for (const RejectedEdit& parked : syncer_->rejected_work().list()) {
     if (parked.id != 0 || visitors_.contains(parked.url)) continue;
     // From a backup of a time when it was not shared yet. What was written to it since is parked.
     if (parked.why.reason() == "exists" && !shared_.plan.deciders.contains(index_)) {
       get_anew(parked.url);
     } else {
-      syncer_->resume(parked.url, 0, [](const Result<void>&) {});
+      syncer_->rejected_work().resume(parked.url, 0, [](const Result<void>&) {});
     }
   }
 }
@@ -217,28 +219,31 @@ void Participant::settle_held() {
 void Participant::get_anew(const std::string& url) {
   const auto planned = std::ranges::find(shared_.plan.objects, url, &PlannedObject::url);
   if (!std::exchange(copies_[url], {}).object) return;
-  syncer_->unsubscribe(url, [this, planned](const Result<void>&) { get(*planned); });
+  syncer_->copies().unsubscribe(url, [this, planned](const Result<void>&) { get(*planned); });
 }
 
 /// From the answer on nobody else's change is taken, whenever it was made.
 void Participant::close(const PlannedObject& planned) {
-  syncer_->set_access(planned.url, "owner", 0,
-                      [this, &planned, restores = shared_.restores](const Result<void>& done) {
-                        if (done.ok() && restores == shared_.restores)
-                          shared_.closed.insert(planned.url);
-                      });
+  syncer_->calls().set_access(
+      planned.url, "owner", 0,
+      [this, &planned, restores = shared_.restores](const Result<void>& done) {
+        if (done.ok() && restores == shared_.restores) shared_.closed.insert(planned.url);
+      });
 }
 
 void Participant::offer(const PlannedObject& planned) {
   shared_.offered.insert(planned.url);
-  syncer_->transfer(planned.url, identity_of(*planned.heir), {}, [](const Result<void>&) {});
+  syncer_->calls().transfer(planned.url, identity_of(*planned.heir), {},
+                            [](const Result<void>&) {});
 }
 
 /// From the answer on nothing is taken that the old owner writes, whenever it was made.
 void Participant::inherit(const std::string& url) {
-  syncer_->take_over(url, [this, url, restores = shared_.restores](const Result<void>& done) {
-    if (done.ok() && restores == shared_.restores) shared_.inherited.insert(url);
-  });
+  syncer_->calls().take_over(url,
+                             [this, url, restores = shared_.restores](const Result<void>& done) {
+                               if (done.ok() && restores == shared_.restores)
+                                 shared_.inherited.insert(url);
+                             });
 }
 
 void Participant::settle(const std::string& url, Copy& copy) {
@@ -256,7 +261,7 @@ void Participant::note_kept(const std::string& url, const std::string& mark) {
   if (!storage_) return;
   // In a turn of its own: the transaction that this is part of is not over.
   node_.post([this, url, mark] {
-    syncer_->save([this, url, mark](const Result<void>& saved) {
+    syncer_->copies().save([this, url, mark](const Result<void>& saved) {
       if (saved.ok()) shared_.oracle.kept(index_, url, mark);
     });
   });

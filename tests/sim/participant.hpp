@@ -114,7 +114,7 @@ class Participant {
   void visit();
   void get(const PlannedObject& planned);
   void create(const PlannedObject& planned);
-  void got(const PlannedObject& planned, Result<sync::Syncer::Object> object);
+  void got(const PlannedObject& planned, Result<sync::Object> object);
   void tick();
   /// Decides about copies that wait for it.
   void settle_held();

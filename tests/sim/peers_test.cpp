@@ -164,9 +164,9 @@ class PeerScenario {
     member.revoked = true;
     const std::string identity = member.peer.identity();
     if (role == nullptr)
-      return by->peer.client().kick(url_, identity, "", [](const Result<void>&) {});
+      return by->peer.client().calls().kick(url_, identity, "", [](const Result<void>&) {});
     member.invited_again = true;
-    by->peer.client().execute(
+    by->peer.client().calls().execute(
         std::string(peer::kCommandUrl), "invite",
         Value::object({{"url", url_}, {"identity", identity}, {"role", role}}),
         [](const Result<Value>&) {});
@@ -174,9 +174,9 @@ class PeerScenario {
 
   void resume(Actor& actor) {
     note(actor.peer.node.name() + " resumes its rejected edits");
-    actor.peer.client().execute(std::string(peer::kCommandUrl), "rejected",
-                                Value::object({{"url", url_}, {"action", "resume"}}),
-                                [](const Result<Value>&) {});
+    actor.peer.client().calls().execute(std::string(peer::kCommandUrl), "rejected",
+                                        Value::object({{"url", url_}, {"action", "resume"}}),
+                                        [](const Result<Value>&) {});
   }
 
   void start_copy(Actor& original) {
@@ -229,7 +229,7 @@ class PeerScenario {
   void follow(Actor& actor) {
     SimulatedPeer::Process* const process = actor.peer.process;
     if (process->copy || std::exchange(process->subscribing, true)) return;
-    actor.peer.client().subscribe(url_, [&actor, process](Result<sync::Syncer::Object> live) {
+    actor.peer.client().copies().subscribe(url_, [&actor, process](Result<sync::Object> live) {
       if (actor.peer.process != process) return;
       process->subscribing = false;
       if (live.ok()) process->copy.emplace(*live);
@@ -243,11 +243,11 @@ class PeerScenario {
     const std::string member = "w" + std::to_string(++writes_);
     const std::string text = kPlaintext + member;
     note(actor.peer.node.name() + " writes " + member);
-    actor.peer.client().edit(url_, {}, {{"set", "/" + member, text}},
-                             [&actor, member](const auto& written) {
-                               if (written.ok()) actor.acknowledged.insert(member);
-                             });
-    actor.peer.client().send_event(url_, "wrote", text, [](const Result<void>&) {});
+    actor.peer.client().calls().edit(url_, {}, {{"set", "/" + member, text}},
+                                     [&actor, member](const auto& written) {
+                                       if (written.ok()) actor.acknowledged.insert(member);
+                                     });
+    actor.peer.client().calls().send_event(url_, "wrote", text, [](const Result<void>&) {});
     if (!actor.peer.process->copy) return;
     try {
       const DataObject& copy = *actor.peer.process->copy;
@@ -365,7 +365,7 @@ class PeerScenario {
       if (role >= peer::Role::kWriter && actor.part != Part::kOwner) {
         const Value about = actor.peer
                                 .request<Value>([&](sync::Syncer& client, auto done) {
-                                  client.describe(url_, done);
+                                  client.calls().describe(url_, done);
                                 })
                                 .take_or_throw();
         EXPECT_EQ(*about.find("incarnation"), Value("peer")) << "a remaining writer has rebuilt";

@@ -45,8 +45,8 @@ class RefusedPlaceTest : public OfflineTest {
   }
   void lock(const std::vector<std::string>& places) {
     bool done = false;
-    (*bob_)->syncer->set_access(kBoard, rules(places), 0,
-                                [&](const Result<void>& set) { done = set.ok(); });
+    (*bob_)->syncer->calls().set_access(kBoard, rules(places), 0,
+                                        [&](const Result<void>& set) { done = set.ok(); });
     ASSERT_TRUE(until([&] { return done; }));
   }
   bool in_step() {
@@ -60,11 +60,12 @@ class RefusedPlaceTest : public OfflineTest {
 TEST_F(RefusedPlaceTest, OnlyWhatWasRefusedIsParkedAndTheRestGoesUp) {
   meet();
   edit();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
   EXPECT_EQ((*alice_)->refused, std::vector<std::string>(2, "denied"));
   // The second took the place of the first.
-  const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected();
+  const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected_work().list();
   ASSERT_EQ(parked.size(), 1u);
   ASSERT_EQ(rejected_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
   const auto locked = std::ranges::find(parked[0].changes, Path{"locked"}, &Change::path);
@@ -84,13 +85,15 @@ TEST_F(RefusedPlaceTest, AlsoWhatWasWrittenOfflineByAProcessThatEnded) {
   crash(*alice_);
   network_.heal();
   (*alice_)->subscribe();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
   save(*alice_);
   crash(*alice_);
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected_work().list().empty(); }));
   std::size_t changes = 0;
-  for (const RejectedEdit& parked : (*alice_)->syncer->rejected()) changes += parked.changes.size();
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected_work().list())
+    changes += parked.changes.size();
   EXPECT_EQ(changes, 2u);
   EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
 }
@@ -140,7 +143,8 @@ TEST_F(RefusedPlaceTest, WhatIsRefusedTwiceBringsNothingElseBackAndRepeatsNothin
   network_.part({alice_->node}, simulation::Partition::kBreak);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ((*bob_)->board->get(),
             Value::object({{"locked", 0}, {"list", Value::array({"once"})}}));
   EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"locked"}}));
@@ -168,7 +172,7 @@ class RefusedMergeTest : public RefusedPlaceTest,
   }
   /// The one change that is parked.
   Change rejected() {
-    const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected();
+    const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected_work().list();
     EXPECT_EQ(parked.size(), 1u);
     EXPECT_EQ(parked.at(0).changes.size(), 1u);
     return parked.at(0).changes.at(0);
@@ -204,7 +208,7 @@ TEST_P(RefusedMergeTest, SoIsWhatWasWrittenIntoSomethingThatIsGone) {
             if (GetParam() % 2 == 0) place = 2;
             if (GetParam() % 2 == 1) place.remove();
             // Of a place that is gone nobody can say that it is locked.
-            (*bob_)->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+            (*bob_)->syncer->calls().set_access(kBoard, "owner", 0, [](const Result<void>&) {});
           });
   EXPECT_EQ(rejected().path, (Path{"locked", "x"}));
   EXPECT_EQ(rejected().new_value, Value(1));
@@ -215,7 +219,7 @@ TEST_P(RefusedMergeTest, AlsoWhereSoMuchCameMeanwhileThatTheJournalWasFolded) {
           [&](const auto& place) {
             place.remove();
             (*(*bob_)->board)["much"] = std::string(2 * sync::tuning::kJournalFoldBytes, 'm');
-            (*bob_)->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+            (*bob_)->syncer->calls().set_access(kBoard, "owner", 0, [](const Result<void>&) {});
           });
   EXPECT_EQ(rejected().path, (Path{"locked", "x"}));
   EXPECT_EQ(rejected().new_value, Value(1));
@@ -244,7 +248,7 @@ TEST_P(RefusedMergeTest, WhatIsRemovedBeforeTheRefusalIsHeardStaysRemoved) {
   world_.run_for(milliseconds(150));
   board["locked"].remove();  // Whoever's it is by now.
   ASSERT_TRUE(until([&] { return in_step(); }));
-  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected_work().list())
     for (const Change& change : parked.changes) EXPECT_EQ(change.type, Change::Type::kDelete);
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, RefusedMergeTest, ::testing::Range<std::uint64_t>(1, 9));
@@ -279,7 +283,7 @@ TEST_P(RefusedInTurnsTest, WhatIsParkedEndsWithHerLastWord) {
   }
   ASSERT_TRUE(until([&] { return in_step(); }));
   std::optional<Value> resumed;
-  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected_work().list())
     for (const Change& change : parked.changes) resumed = change.new_value;
   // Her later edits are sent again, except for a value that has lost its race with one of bob's.
   if (resumed || !is_outrun) {
@@ -304,10 +308,11 @@ TEST_P(RefusedAgainTest, WhatStandsOnWhatWasRefusedIsParkedAsItWasWritten) {
     board["locked"].remove();
     board["locked"] = "bc";
   });
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   world_.run_for(seconds(1));
   std::size_t written = 0;
-  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected_work().list())
     for (const Change& change : parked.changes) {
       EXPECT_EQ(change.type, Change::Type::kUpdate);
       EXPECT_EQ(change.old_value, Value(0));
@@ -329,7 +334,7 @@ class RefusedImportTest : public RefusedPlaceTest,
     crdt::Doc hers({.client = client + 1});
     ASSERT_TRUE(hers.apply_update_v1(theirs.encode_state_as_update_v1()).ok());
     crdt::Map(**hers.root("data", crdt::TypeKind::kMap)).set(key, Value(2));
-    ASSERT_TRUE((*alice_)->syncer->import(kBoard, hers.encode_state_as_update_v1()).ok());
+    ASSERT_TRUE((*alice_)->syncer->copies().import(kBoard, hers.encode_state_as_update_v1()).ok());
   }
 };
 
@@ -344,7 +349,8 @@ TEST_P(RefusedImportTest, WhatTookThePlaceOfSomebodyElsesValueIsParked) {
   import("b", 4721);
   world_.run_for(milliseconds(10 * GetParam()));
   import("c", 4731);
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"a"}, {"b"}, {"c"}}));
 }
 INSTANTIATE_TEST_SUITE_P(Times, RefusedImportTest, ::testing::Range<std::uint64_t>(0, 45));
@@ -358,8 +364,8 @@ TEST_F(RefusedPlaceTest, ALargeImportCountsOnceInTheNextRunToo) {
   crdt::Doc large({.client = 4711});
   crdt::Map data(**large.root("data", crdt::TypeKind::kMap));
   for (const char* key : {"a", "b"}) data.set(key, Value(std::string(5 << 20, 'x')));
-  ASSERT_TRUE((*alice_)->syncer->import(kBoard, large.encode_state_as_update_v1()).ok());
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE((*alice_)->syncer->copies().import(kBoard, large.encode_state_as_update_v1()).ok());
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ((*alice_)->board->unacknowledged(), 1u);
   save(*alice_);
   crash(*alice_);
@@ -385,7 +391,7 @@ TEST_P(LostRefusalTest, WhatWasWrittenAfterItIsNotLostWithIt) {
   board["a"] = 1;
   board["locked"] = 2;
   // The hub has accepted what stood between the two.
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected_work().list().empty(); }));
   ASSERT_EQ(at_hub(), Value::object({{"locked", 0}, {"a", 1}}));
   network_.part({alice_->node, bob_->node}, simulation::Partition::kBreak);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
@@ -414,7 +420,7 @@ TEST_F(RefusedPlaceTest, TheHookIsAskedAboutWhatWasRefused) {
   edit();
   ASSERT_TRUE(until([&] { return asked > 0 && in_step(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
-  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected_work().list().empty());
 }
 
 /// The hook's write used up ids that the next one got too, which then never reached the hub.
@@ -433,8 +439,8 @@ TEST_F(RefusedPlaceTest, TheHookCannotWriteWhatItDecidesAboutAndTheNextWriteGoes
     (*other)["hook"] = 1;
     return Resolution::drop();
   });
-  (*alice_)->syncer->create(kOther, Value::object(), {},
-                            [&](const auto& made) { other.emplace(made.value()); });
+  (*alice_)->syncer->copies().create(kOther, Value::object(), {},
+                                     [&](const auto& made) { other.emplace(made.value()); });
   ASSERT_TRUE(until([&] { return other.has_value(); }));
   edit();
   ASSERT_TRUE(until([&] { return !reasons.empty() && in_step(); }));
@@ -458,7 +464,8 @@ TEST_F(RefusedPlaceTest, OfWhatIsRefusedAsAWholeAllIsParkedWhateverPlaceIsNamed)
       board["a"].push_back(i);
     }
   });
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), Value::object({{"locked", Value::array()}}));
   EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"a"}, {"locked"}}));
 }
@@ -482,7 +489,8 @@ class OneVoteTest : public OfflineTest {
     (*bob->board)["votes"]["bob"] = 1;
     ASSERT_TRUE(until([&] { return settled(bob); }));
     network_.heal();
-    ASSERT_TRUE(until([&] { return settled(*alice_) && !(*alice_)->syncer->rejected().empty(); }));
+    ASSERT_TRUE(until(
+        [&] { return settled(*alice_) && !(*alice_)->syncer->rejected_work().list().empty(); }));
     EXPECT_TRUE(until([&] { return (*alice_)->board->get() == bob->board->get(); }));
   }
 
@@ -538,7 +546,8 @@ TEST_P(MeanwhileTest, WhatIsWrittenIntoOthersChangesDuringARebuildIsNotLost) {
   (*bob->board)["list"] = Value::array();
   ASSERT_TRUE(until([&] { return board["list"].exists(); }));
   board["list"].push_back("once");
-  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return settled(alice) && !alice->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ(at_hub()->to_json(), board.get().to_json());
   EXPECT_EQ(board["list"].size(), 1u);
   EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"votes", "alice"}}));
@@ -560,7 +569,8 @@ TEST_P(DyingHubTest, WritingGoesOnAfterARefusal) {
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   EXPECT_NO_THROW(board["offline"] = 1);
   hub_.restart();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  ASSERT_TRUE(
+      until([&] { return in_step() && !(*alice_)->syncer->rejected_work().list().empty(); }));
   EXPECT_EQ(board.get(), Value::object({{"locked", 0}, {"online", 1}, {"offline", 1}}));
   EXPECT_EQ(rejected_paths(*alice_), std::set<Path>{{"locked"}});
 }
@@ -574,10 +584,10 @@ TEST_P(DyingHubTest, WhoeverLeavesThenFindsAllOfItParked) {
   hub_.crash();
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   board["offline"] = 1;
-  (*alice_)->syncer->unsubscribe(kBoard, [](const Result<void>&) {});
+  (*alice_)->syncer->copies().unsubscribe(kBoard, [](const Result<void>&) {});
   world_.run_for(seconds(1));
   std::set<std::string> parked;
-  for (const RejectedEdit& one : (*alice_)->syncer->rejected())
+  for (const RejectedEdit& one : (*alice_)->syncer->rejected_work().list())
     for (const Change& change : one.changes)
       parked.insert(to_pointer(change.path) + "=" +
                     (change.new_value ? change.new_value->to_json() : ""));

@@ -151,8 +151,8 @@ class ChangingRulesTest : public OfflineTest {
   }
   void set_access(const Value& access) {
     bool done = false;
-    (*carol_)->syncer->set_access(kBoard, access, 0,
-                                  [&](const Result<void>& set) { done = set.ok(); });
+    (*carol_)->syncer->calls().set_access(kBoard, access, 0,
+                                          [&](const Result<void>& set) { done = set.ok(); });
     ASSERT_TRUE(until([&] { return done; }));
   }
   void catch_up() {
@@ -160,8 +160,8 @@ class ChangingRulesTest : public OfflineTest {
       std::optional<Result<void>> caught_up;
       const auto ask = [&] {
         caught_up.reset();
-        (*writer)->syncer->catch_up(kBoard,
-                                    [&](const Result<void>& result) { caught_up = result; });
+        (*writer)->syncer->copies().catch_up(
+            kBoard, [&](const Result<void>& result) { caught_up = result; });
       };
       ask();
       ASSERT_TRUE(until([&] {
@@ -178,7 +178,7 @@ class ChangingRulesTest : public OfflineTest {
     const std::string there = at_hub()->to_json();
     std::string waits;
     for (const Machine* writer : writers_)
-      for (const RejectedEdit& parked : (*writer)->syncer->rejected())
+      for (const RejectedEdit& parked : (*writer)->syncer->rejected_work().list())
         for (const Change& change : parked.changes) waits += to_value(change).to_json();
     for (const std::string& name : written_)
       EXPECT_NE(there.find(name) != std::string::npos, waits.find(name) != std::string::npos)

@@ -10,7 +10,7 @@ namespace syncline::sim {
 namespace {
 
 using Moment = Chronicle::Moment;
-using Object = sync::Syncer::Object;
+using Object = sync::Object;
 
 const std::set<Code> kRefusals = {Code::kNotFound, Code::kGone, Code::kDenied};
 /// Also: the object began here, and somebody else's has its URL.
@@ -99,7 +99,7 @@ void Visitor::create() {
   const auto check = promises([life](const State& then) { return then.life == life; });
   calls_.make<Object>(
       "create life " + std::to_string(life) + " of " + url_, {Code::kConflict, Code::kGone},
-      [&](auto done) { syncer_.create(url_, initial, request, done); },
+      [&](auto done) { syncer_.copies().create(url_, initial, request, done); },
       [this, check, endings = endings_](const Result<Object>& object) {
         if (!object.ok()) return;
         if (!options_.keeps) check({});  // Else it may have begun here.
@@ -110,7 +110,7 @@ void Visitor::create() {
 void Visitor::subscribe() {
   ++subscribes_;
   calls_.make<Object>(
-      "subscribe " + url_, kRefusals, [&](auto done) { syncer_.subscribe(url_, done); },
+      "subscribe " + url_, kRefusals, [&](auto done) { syncer_.copies().subscribe(url_, done); },
       [this, endings = endings_](const Result<Object>& object) {
         if (object.ok()) take(*object, endings);
       });
@@ -127,7 +127,7 @@ void Visitor::take(const Object& object, std::uint64_t endings) {
 void Visitor::unsubscribe() {
   calls_.make<void>(
       "unsubscribe " + url_, {Code::kNotFound, Code::kGone},
-      [&](auto done) { syncer_.unsubscribe(url_, done); },
+      [&](auto done) { syncer_.copies().unsubscribe(url_, done); },
       [this, copy = copy_, subscribes = subscribes_](const Result<void>&) {
         // A later subscribe may have kept the copy.
         if (!copy || subscribes != subscribes_) return;
@@ -138,7 +138,7 @@ void Visitor::unsubscribe() {
 void Visitor::remove() {
   ++removals_;
   calls_.make<void>(
-      "delete " + url_, kOwnersRefusals, [&](auto done) { syncer_.remove(url_, done); },
+      "delete " + url_, kOwnersRefusals, [&](auto done) { syncer_.copies().remove(url_, done); },
       [this, check = promises(&State::deleted)](const Result<void>& done) {
         --removals_;
         // A data file stores the deletion, or cancels a creation, with all that was written.
@@ -156,10 +156,11 @@ void Visitor::on_ended(const Error& why) {
 }
 
 void Visitor::drop_held() {
-  for (const RejectedEdit& parked : syncer_.rejected()) {
+  for (const RejectedEdit& parked : syncer_.rejected_work().list()) {
     if (parked.url != url_ || parked.id != 0) continue;
     calls_.make<void>(
-        "drop " + url_, {Code::kNotFound}, [&](auto done) { syncer_.discard(url_, 0, done); },
+        "drop " + url_, {Code::kNotFound},
+        [&](auto done) { syncer_.rejected_work().discard(url_, 0, done); },
         [this](const Result<void>&) { written_.clear(); });
   }
 }
@@ -193,7 +194,7 @@ void Visitor::on_rejected() {
 
 void Visitor::read() {
   calls_.make<Value>(
-      "read " + url_, kRefusals, [&](auto done) { syncer_.read(url_, {}, done); },
+      "read " + url_, kRefusals, [&](auto done) { syncer_.calls().read(url_, {}, done); },
       [this, since = chronicle_.now()](const Result<Value>& tree) {
         if (!tree.ok()) return check_refusal(since, tree.error());
         EXPECT_TRUE(chronicle_.was(since, [this, life = life_of(*tree)](const State& then) {
@@ -207,7 +208,7 @@ void Visitor::read() {
 void Visitor::invite(const std::string& guest) {
   calls_.make<void>(
       "invite " + guest + " to " + url_, kOwnersRefusals,
-      [&](auto done) { syncer_.invite(url_, guest, done); },
+      [&](auto done) { syncer_.calls().invite(url_, guest, done); },
       promises([guest](const State& then) { return then.awaits(guest) && then.lets_in(guest); }));
 }
 
@@ -222,28 +223,29 @@ void Visitor::on_invitation() {
 void Visitor::decline() {
   calls_.make<void>(
       "decline " + url_, {Code::kNotFound, Code::kGone},
-      [&](auto done) { syncer_.decline(url_, bus::kInvitation, "not " + me_, done); },
+      [&](auto done) { syncer_.calls().decline(url_, bus::kInvitation, "not " + me_, done); },
       promises([this](const State& then) { return !then.awaits(me_); }));
 }
 
 void Visitor::on_declined(const bus::Declined& declined) {
   EXPECT_EQ(declined.reason, "not " + declined.by);
   declined_[declined.by] = chronicle_.now();
-  if (random_.chance(0.5)) syncer_.heard(declined);
+  if (random_.chance(0.5)) syncer_.calls().heard(declined);
 }
 
 void Visitor::kick(const std::string& guest) {
   calls_.make<void>(
       "kick " + guest + " out of " + url_, kOwnersRefusals,
-      [&](auto done) { syncer_.kick(url_, guest, "enough", done); },
+      [&](auto done) { syncer_.calls().kick(url_, guest, "enough", done); },
       promises([guest](const State& then) { return then.kicked(guest) && !then.awaits(guest); }));
 }
 
 // ---- events and methods -------------------------------------------------------------------------
 
 void Visitor::send_event() {
-  calls_.make<void>("event at " + url_, kOwnersRefusals,
-                    [&](auto done) { syncer_.send_event(url_, "now", chronicle_.now(), done); });
+  calls_.make<void>("event at " + url_, kOwnersRefusals, [&](auto done) {
+    syncer_.calls().send_event(url_, "now", chronicle_.now(), done);
+  });
 }
 
 void Visitor::execute() {
@@ -253,7 +255,7 @@ void Visitor::execute() {
   errors.insert(Code::kSchema);  // The method's own.
   calls_.make<Value>(
       "execute " + std::to_string(number) + " at " + url_, errors,
-      [&](auto done) { syncer_.execute(url_, "echo", number, done); },
+      [&](auto done) { syncer_.calls().execute(url_, "echo", number, done); },
       [this, number, endings = endings_](const Result<Value>& result) {
         Chronicle::Execution& execution = chronicle_.executions()[number];
         if (result.ok() || result.error().code() == Code::kSchema) {
@@ -311,7 +313,7 @@ bool Visitor::was_let_in(Moment since, const std::string& identity) const {
   return chronicle_.was(since, [&](const State& then) { return then.lets_in(identity); });
 }
 
-bool Visitor::follows() const { return std::ranges::count(syncer_.urls(), url_) > 0; }
+bool Visitor::follows() const { return std::ranges::count(syncer_.copies().urls(), url_) > 0; }
 
 std::string Visitor::differences(const storage::Contents& disk) const {
   const State& state = chronicle_.state();

@@ -51,7 +51,7 @@ class Visitor {
   void create();
   void subscribe();
   /// `endings`: how many there had been when it was asked for.
-  void take(const sync::Syncer::Object& object, std::uint64_t endings);
+  void take(const sync::Object& object, std::uint64_t endings);
   void unsubscribe();
   void remove();
   void write();

@@ -69,12 +69,11 @@ class SimulatedPeer {
           connector(self.node, host) {
       core.start(host.rooms(), [this, &self](const Result<void>& started) {
         started.or_throw();
-        client.emplace(
-            self.node, self.node, self.node.random(), connector,
-            sync::Syncer::Options{.link = {.url = "loopback:", .identity = kLocalUser},
-                                  .hooks = {.on_invitation = [this](const bus::Invitation& one) {
-                                    invitations.push_back(one);
-                                  }}});
+        client.emplace(self.node, self.node, self.node.random(), connector,
+                       sync::Options{.link = {.url = "loopback:", .identity = kLocalUser},
+                                     .hooks = {.on_invitation = [this](const bus::Invitation& one) {
+                                       invitations.push_back(one);
+                                     }}});
       });
     }
 
@@ -145,7 +144,7 @@ class SimulatedPeer {
   }
   Result<Value> command(const std::string& method, const Value& parameters = {}) {
     return request<Value>([&](sync::Syncer& syncer, auto done) {
-      syncer.execute(std::string(peer::kCommandUrl), method, parameters, done);
+      syncer.calls().execute(std::string(peer::kCommandUrl), method, parameters, done);
     });
   }
   /// Returns the full URL.
@@ -155,8 +154,8 @@ class SimulatedPeer {
     return url;
   }
   Result<void> create_at(const std::string& url, const Value& content) {
-    SYNCLINE_TRY(request<sync::Syncer::Object>(
-        [&](sync::Syncer& syncer, auto done) { syncer.create(url, content, {}, done); }));
+    SYNCLINE_TRY(request<sync::Object>(
+        [&](sync::Syncer& syncer, auto done) { syncer.copies().create(url, content, {}, done); }));
     return {};
   }
   Result<Value> invite(const std::string& url, const SimulatedPeer& member, const char* role) {
@@ -164,22 +163,24 @@ class SimulatedPeer {
                    Value::object({{"url", url}, {"identity", member.identity()}, {"role", role}}));
   }
   Result<void> kick(const std::string& url, const SimulatedPeer& member) {
-    return request<void>(
-        [&](sync::Syncer& syncer, auto done) { syncer.kick(url, member.identity(), "", done); });
+    return request<void>([&](sync::Syncer& syncer, auto done) {
+      syncer.calls().kick(url, member.identity(), "", done);
+    });
   }
   Result<Value> get(const std::string& url) {
-    return request<Value>([&](sync::Syncer& syncer, auto done) { syncer.read(url, {}, done); });
+    return request<Value>(
+        [&](sync::Syncer& syncer, auto done) { syncer.calls().read(url, {}, done); });
   }
   Result<void> set(const std::string& url, const std::string& member, const Value& value) {
     return request<void>([&](sync::Syncer& syncer, auto done) {
-      syncer.edit(url, {}, {{"set", "/" + member, value}}, [done](const auto& edited) {
+      syncer.calls().edit(url, {}, {{"set", "/" + member, value}}, [done](const auto& edited) {
         done(edited.ok() ? Result<void>() : edited.error());
       });
     });
   }
   DataObject subscribe(const std::string& url) {
-    return DataObject(request<sync::Syncer::Object>([&](sync::Syncer& syncer, auto done) {
-                        syncer.subscribe(url, done);
+    return DataObject(request<sync::Object>([&](sync::Syncer& syncer, auto done) {
+                        syncer.copies().subscribe(url, done);
                       }).take_or_throw());
   }
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
-#include "sync/requests.hpp"
 #include "sync/files/transfer_window.hpp"
+#include "sync/requests.hpp"
 #include "syncline/files.hpp"
 
 namespace syncline::sync {

@@ -8,14 +8,14 @@
 namespace syncline::sync {
 
 bool ListKeeper::is_subscribed(const std::string& url) const {
-  const Replica* const replica = ports_.replica(url);
+  const auto replica = ports_.copies.replica(url);
   return replica != nullptr && replica->listens() && !copies_.note(url).is_cache;
 }
 
 bool ListKeeper::is_noted(const ListEntry& entry) const {
   const Value* const version = entry.about.find("version");
   return version != nullptr && copies_.note(entry.url).version == *version &&
-         ports_.context.has_copy(entry.url);
+         ports_.copies.has_copy(entry.url);
 }
 
 bool ListKeeper::is_kept(const std::string& url) const {
@@ -70,7 +70,8 @@ void ListKeeper::update() {
   open_fetches_ = due.size();
   for (const ListEntry* const entry : due) {
     fetch_times_[entry->url] = now;
-    ports_.sync_copy(entry->url, scope_.bind(std::bind_front(&ListKeeper::fetched, this, *entry)));
+    ports_.copies.sync_copy(entry->url,
+                            scope_.bind(std::bind_front(&ListKeeper::fetched, this, *entry)));
   }
 }
 

@@ -52,12 +52,12 @@ void ListOverlay::set_since(std::int64_t since_ms) {
 void ListOverlay::refresh(const std::string& url) {
   if (!selector_.has_url(url)) return;
   const bool is_ahead = copies_.is_ahead(url, since_ms_);
-  Replica* const replica = ports_.replica(url);
+  const auto replica = ports_.copies.replica(url);
   if (is_ahead && copies_.is_gone(url)) {
     local_[url] = {.is_gone = true};
   } else if (is_ahead && replica != nullptr) {
     add(url, replica->live()->doc(), replica->facts());
-  } else if (is_ahead && ports_.is_closed(url)) {
+  } else if (is_ahead && ports_.copies.is_closed(url)) {
     due_.insert(url);
   } else if (local_.erase(url) == 0) {
     return;
@@ -68,14 +68,15 @@ void ListOverlay::refresh(const std::string& url) {
 void ListOverlay::read_next() {
   while (!due_.empty() && open_reads_ < tuning::kCopiesAtOnce) {
     const std::string url = std::move(due_.extract(due_.begin()).value());
-    if (!ports_.is_closed(url)) {
+    if (!ports_.copies.is_closed(url)) {
       refresh(url);
       continue;
     }
     ++open_reads_;
-    ports_.closed->peek(url, scope_.bind([this, url](const Result<Kept>& kept) {
+    ports_.copies.peek(url, scope_.bind([this, url](const Result<Kept>& kept) {
       --open_reads_;
-      if (!ports_.is_closed(url) || copies_.is_gone(url) || !copies_.is_ahead(url, since_ms_))
+      if (!ports_.copies.is_closed(url) || copies_.is_gone(url) ||
+          !copies_.is_ahead(url, since_ms_))
         refresh(url);
       else if (kept.ok())
         add(url, *local_document(*kept, 0), kept->facts);

@@ -34,8 +34,8 @@ void LocalCopies::read(Finished done) {
 
 void LocalCopies::start() {
   if (std::exchange(is_started_, true)) return;
-  for (const auto& [url, replica] : ports_.replicas)
-    if (is_unsent(url)) own_[url];
+  for (const auto& replica : ports_.copies.replicas())
+    if (is_unsent(replica->url())) own_[replica->url()];
   for (const std::string& url : requests_.unsent_urls()) own_[url];
 }
 
@@ -86,9 +86,8 @@ std::set<std::string> LocalCopies::ahead_of(std::int64_t since_ms) const {
   for (const auto& [url, its] : notes_)
     if (its.time_ms > since_ms) urls.insert(url);
   if (since_ms >= 0) return urls;
-  for (const auto& [url, replica] : ports_.replicas) urls.insert(url);
-  if (ports_.closed != nullptr)
-    for (std::string& url : ports_.closed->urls()) urls.insert(std::move(url));
+  for (const auto& replica : ports_.copies.replicas()) urls.insert(replica->url());
+  for (std::string& url : ports_.copies.closed_urls()) urls.insert(std::move(url));
   return urls;
 }
 
@@ -108,7 +107,7 @@ void LocalCopies::touch(const std::string& url, Change change) {
 }
 
 bool LocalCopies::is_unsent(const std::string& url) const {
-  const Replica* const replica = ports_.replica(url);
+  const auto replica = ports_.copies.replica(url);
   if (replica != nullptr && replica->resolver().held()) return false;
   return (replica != nullptr && (replica->has_unsent() || !replica->confirmed())) ||
          requests_.has_unsent(url) || requests_.is_leaving(url);
@@ -143,7 +142,7 @@ void LocalCopies::update(const std::string& url, Change change) {
   CopyNote changed = note(url);
   changed.time_ms = ports_.context.wall_ms();
   if (change == Change::kLocal) changed.changed_ms = changed.time_ms;
-  if (const Replica* const replica = ports_.replica(url);
+  if (const auto replica = ports_.copies.replica(url);
       replica != nullptr && !replica->confirmed() && (changed.is_gone || changed.created_ms == 0))
     changed.created_ms = changed.time_ms;
   if (change != Change::kNone) changed.is_gone = change == Change::kGone;

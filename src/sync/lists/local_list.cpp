@@ -16,7 +16,7 @@ LocalList::LocalList(LocalWork& work, const std::string& glob, const WatchListOp
                      ListSelector selector, std::shared_ptr<HubPage> page,
                      std::function<void()> on_changed)
     : work_(work),
-      key_(work.ports().context.options().has_data_file && options.search.empty()
+      key_(work.ports().options.has_data_file() && options.search.empty()
                ? StoredLists::key_of(glob, options)
                : ""),
       keeps_(options.keep),

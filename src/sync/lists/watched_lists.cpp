@@ -45,11 +45,11 @@ Result<std::shared_ptr<WatchedList>> WatchedLists::add(const std::string& glob,
   options.limit = limit_of(given);
   SYNCLINE_TRY_ASSIGN(list, make_list(options));
   const LocalPorts& ports = work_.ports();
-  if (options.keep && (!ports.context.options().has_data_file || !options.search.empty()))
+  if (options.keep && (!ports.options.has_data_file() || !options.search.empty()))
     return Error(Code::kMalformed, "keep needs a hub and a data file, and no search");
   const std::uint64_t number = ++last_list_;
   Open open{glob, options, list};
-  if (!ports.has_own_host) {
+  if (!ports.options.has_own_host) {
     SYNCLINE_TRY_ASSIGN(selector, ListSelector::parse(glob, options));
     open.local = std::make_unique<LocalList>(work_, glob, given, std::move(selector), list->page,
                                              [this, number] { show(number); });
@@ -67,7 +67,7 @@ Result<std::shared_ptr<WatchedList>> WatchedLists::add(const std::string& glob,
 void WatchedLists::unwatch(std::uint64_t number) {
   if (const auto list = find(number)) detach(*list);
   open_.erase(number);
-  link_.send(bus::UnwatchList{number});
+  work_.ports().context.send(bus::UnwatchList{number});
 }
 
 void WatchedLists::open(const std::string& glob, const WatchListOptions& options, Opened done) {
@@ -92,18 +92,19 @@ void WatchedLists::read(const std::string& glob, const WatchListOptions& options
   if (options.keep) list = Error(Code::kMalformed, "keep needs a list that is watched");
   if (!list.ok()) return executor_.post([done = std::move(done), list] { done(list.error()); });
   const auto number = ++last_list_;
-  link_.request(watch_request(number, glob, options, {{"once", true}}), Repeat::kYes,
-                [this, number, list = *list, done = std::move(done)](Result<Answer> answer) {
-                  const Result<bus::ListChanged> page = expect<bus::ListChanged>(std::move(answer));
-                  if (!page.ok()) {
-                    // After a timeout, the host may still open it.
-                    if (!scope_.is_closed()) link_.send(bus::UnwatchList{number});
-                    return done(page.error());
-                  }
-                  list->page->apply(*page, {});
-                  list->is_ranked = true;
-                  done(list->result());
-                });
+  work_.ports().session.request_for_caller(
+      watch_request(number, glob, options, {{"once", true}}), Repeat::kYes,
+      [this, number, list = *list, done = std::move(done)](Result<Answer> answer) {
+        const Result<bus::ListChanged> page = expect<bus::ListChanged>(std::move(answer));
+        if (!page.ok()) {
+          // After a timeout, the host may still open it.
+          if (!scope_.is_closed()) work_.ports().context.send(bus::UnwatchList{number});
+          return done(page.error());
+        }
+        list->page->apply(*page, {});
+        list->is_ranked = true;
+        done(list->result());
+      });
 }
 
 void WatchedLists::forget(const std::string& glob, const WatchListOptions& options, Finished done) {
@@ -139,7 +140,7 @@ void WatchedLists::load(std::uint64_t number) {
   if (local == nullptr) return start(number);
   local->load([this, number, local] {
     if (local->has_page() || !local->can_stand_in()) return start(number);
-    work_.ports().after_attempt(scope_.bind([this, number] {
+    work_.ports().session.after_attempt(scope_.bind([this, number] {
       if (find_open(number) != nullptr) start(number);
     }));
   });
@@ -183,13 +184,14 @@ void WatchedLists::ask_page(std::uint64_t number, Repeat repeat, bool resizes, R
   const auto answered = [this, number, had, done = std::move(done)](Result<Answer> answer) {
     const Result<bus::ListChanged> page = expect<bus::ListChanged>(std::move(answer));
     const bool is_open = find_open(number) != nullptr;
-    if (!is_open && !scope_.is_closed()) link_.send(bus::UnwatchList{number});
+    if (!is_open && !scope_.is_closed()) work_.ports().context.send(bus::UnwatchList{number});
     if (!is_open) return done(closed_list_error());
     if (!page.ok()) return done(page.error());
     apply(number, *page, *had);
     done({});
   };
-  link_.request(watch_request(number, open.glob, open.options, further), repeat, answered);
+  work_.ports().session.request_for_caller(watch_request(number, open.glob, open.options, further),
+                                           repeat, answered);
 }
 
 void WatchedLists::set_limit(std::uint64_t number, std::uint64_t limit, const Resized& done) {

@@ -12,8 +12,8 @@
 
 #include "base/callback_scope.hpp"
 #include "sync/lists/local_list.hpp"
-#include "sync/requests.hpp"
 #include "sync/lists/watched_list.hpp"
+#include "sync/requests.hpp"
 
 namespace syncline::sync {
 
@@ -21,15 +21,9 @@ namespace syncline::sync {
 class WatchedLists {
  public:
   using Opened = std::function<void(Result<std::shared_ptr<WatchedList>>)>;
-  struct Link {
-    std::function<void(bus::Body, Repeat, Requests::Done)> request;
-    /// Drops the message while there is no connection.
-    std::function<void(const bus::Body&)> send;
-  };
 
   /// `work` must outlive it.
-  WatchedLists(Executor& executor, Link link, LocalWork& work)
-      : executor_(executor), link_(std::move(link)), work_(work) {}
+  WatchedLists(Executor& executor, LocalWork& work) : executor_(executor), work_(work) {}
 
   /// Calls `done` with the first page. Errors: kMalformed, and the host's.
   void open(const std::string& glob, const WatchListOptions& options, Opened done);
@@ -83,7 +77,6 @@ class WatchedLists {
   void fail(std::uint64_t number, const Error& why);
 
   Executor& executor_;
-  const Link link_;
   LocalWork& work_;
   std::map<std::uint64_t, Open> open_;
   std::uint64_t last_list_ = 0;

@@ -6,6 +6,7 @@
 #include "bus/files.hpp"
 #include "bus/incarnation.hpp"
 #include "sync/offline/row_fields.hpp"
+#include "sync/status_watch.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -14,12 +15,6 @@ using State = StoredRequest::State;
 
 Error keep_needs_data() {
   return {Code::kMalformed, "keep needs a data file: set data, or remove keep"};
-}
-
-Bytes draw_salt(Random& random) {
-  Bytes salt(bus::kFileSaltBytes);
-  for (std::uint8_t& byte : salt) byte = static_cast<std::uint8_t>(random.next());
-  return salt;
 }
 
 void report_progress(const Transfer& transfer, std::uint64_t bytes, std::uint64_t total) {
@@ -80,11 +75,11 @@ void Attachments::close(const Error& why) {
 // ---- attaching ----
 
 Result<void> Attachments::check_attach(const Transfer& upload, bool keep) const {
-  if (keep && !ports_.context.options().has_data_file) return keep_needs_data();
-  if (ports_.sha256 == nullptr)
+  if (keep && !ports_.options.has_data_file()) return keep_needs_data();
+  if (ports_.options.sha256 == nullptr)
     return Error(Code::kMalformed, "unsupported", "this syncer cannot attach files");
   SYNCLINE_TRY(bus::media_type(upload.type));
-  Replica* const replica = ports_.replica(upload.url);
+  const auto replica = ports_.copies.replica(upload.url);
   return replica != nullptr ? replica->may_write() : unsubscribed_error(upload.url);
 }
 
@@ -95,16 +90,16 @@ Attachments::Id Attachments::attach(Transfer upload, bool keep) {
     fail_later(id, allowed.error());
     return id;
   }
-  const Replica& replica = *ports_.replica(job.transfer.url);
-  job.digest.emplace(ports_.sha256);
+  const Replica& replica = *ports_.copies.replica(job.transfer.url);
+  job.digest.emplace(ports_.options.sha256);
   job.is_storing = true;
   job.request = store_.put({.url = job.transfer.url,
                             .file = Value::object(),
-                            .proof = draw_salt(ports_.context.random()),
+                            .proof = ports_.context.random().bytes(bus::kFileSaltBytes),
                             .keep = keep,
                             .awaits_creation = !replica.confirmed(),
                             .target = {std::string(bus::base_of(replica.incarnation()))}});
-  ports_.on_requests_changed();
+  ports_.status.note_write();
   ports_.context.executor().post(
       [next = then(id, [this, id](Job&) { store_next(id); })] { next({}); });
   return id;
@@ -131,13 +126,14 @@ void Attachments::store_next(Id id) {
 void Attachments::queue(Id id) {
   Job& job = *find(id);
   StoredRequest request = *store_.find(job.request);
-  if (request.awaits_creation && ports_.replica(request.url) == nullptr)
+  if (request.awaits_creation && ports_.copies.replica(request.url) == nullptr)
     return end(id, unsubscribed_error(request.url));
   const std::string type = *bus::media_type(job.transfer.type);
   request.proof.insert(request.proof.end(), job.digest->value().begin(), job.digest->value().end());
-  request.file = Value::object({{"file", bus::attached_file_id(ports_.sha256, request.proof, type)},
-                                {"size", job.bytes},
-                                {"type", type}});
+  request.file =
+      Value::object({{"file", bus::attached_file_id(ports_.options.sha256, request.proof, type)},
+                     {"size", job.bytes},
+                     {"type", type}});
   job.is_finishing = true;
   const Finished done = then(id, [this, id, file = request.file](Job&) { end(id, file); });
   requests_.add(std::move(request), done);
@@ -149,7 +145,7 @@ Attachments::Id Attachments::download(Transfer transfer, bool keep) {
   const Id id = add(std::move(transfer));
   Job& job = *find(id);
   const StoredRequest* const local = store_.find_file(job.transfer.url, job.transfer.file);
-  if (keep && !ports_.context.options().has_data_file) {
+  if (keep && !ports_.options.has_data_file()) {
     fail_later(id, keep_needs_data());
   } else if (local != nullptr) {
     job.request = local->id;
@@ -237,7 +233,7 @@ void Attachments::finish_keeping(Id id) {
   StoredRequest request = *store_.find(job.request);
   // Another download has kept it meanwhile, or nothing would delete the bytes with a copy.
   if (store_.find_file(request.url, job.transfer.file) != nullptr ||
-      !ports_.context.has_copy(request.url)) {
+      !ports_.copies.has_copy(request.url)) {
     requests_.cancel(job.request);
     return end(id, job.about);
   }

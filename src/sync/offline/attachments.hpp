@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sync/offline/stored_requests.hpp"
 #include "sync/files/transfers.hpp"
+#include "sync/offline/stored_requests.hpp"
 
 namespace syncline::sync {
 

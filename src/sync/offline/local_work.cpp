@@ -55,7 +55,7 @@ void LocalWork::remove(const std::string& url, std::function<void(Finished)> at_
         leaving->reset();
         done(result);
       });
-  const bool stores = ports_.context.options().has_data_file;
+  const bool stores = ports_.options.has_data_file();
   const auto store_or = [this, url, finish](const std::function<void()>& otherwise) {
     store_deletion(url, [finish, otherwise](const Result<bool>& stored) {
       if (!stored.ok()) return finish(stored.error());
@@ -74,7 +74,7 @@ void LocalWork::remove(const std::string& url, std::function<void(Finished)> at_
   });
   const auto ask = [at_hub = std::move(at_hub), answered] { at_hub(answered); };
   if (!stores) return ask();
-  ports_.after_attempt(scope_.bind([this, url, store_or, ask] {
+  ports_.session.after_attempt(scope_.bind([this, url, store_or, ask] {
     ports_.context.up() && !requests_.has_deletion(url) ? ask() : store_or(ask);
   }));
 }
@@ -89,7 +89,7 @@ void LocalWork::store_deletion(const std::string& url, std::function<void(Result
     requests_.add({.url = url, .target = std::move(target)},
                   [this, url, done](const Result<void>& saved) {
                     if (!saved.ok()) return done(saved.error());
-                    ports_.shelve(url, {Code::kGone, url + " was deleted"});
+                    ports_.copies.shelve(url, deleted_error(url));
                     done(true);
                   });
   });
@@ -107,9 +107,9 @@ void LocalWork::find_target(const std::string& url,
     };
     lists_.visit(false, visit, scope_.bind([target, done](const Result<void>&) { done(*target); }));
   };
-  if (const Replica* const replica = ports_.replica(url)) return with_facts(replica->facts());
-  if (!ports_.is_closed(url)) return with_facts({});
-  ports_.closed->peek(url, scope_.bind([with_facts](const Result<Kept>& kept) {
+  if (const auto replica = ports_.copies.replica(url)) return with_facts(replica->facts());
+  if (!ports_.copies.is_closed(url)) return with_facts({});
+  ports_.copies.peek(url, scope_.bind([with_facts](const Result<Kept>& kept) {
     with_facts(kept.ok() ? kept->facts : Facts());
   }));
 }
@@ -149,10 +149,10 @@ void LocalWork::sweep(Finished done) {
       if (--*left == 0) done(visited);
     };
     for (const std::string& url : visited.ok() ? *unkept : std::set<std::string>()) {
-      if (!ports_.is_closed(url) || requests_.has_deletion(url)) continue;
+      if (!ports_.copies.is_closed(url) || requests_.has_deletion(url)) continue;
       ++*left;
       // The program may open it while it is being read.
-      ports_.closed->erase(url, erased, [this, url] { return copies_.note(url).is_cache; });
+      ports_.copies.erase(url, erased, [this, url] { return copies_.note(url).is_cache; });
     }
     erased({});
   };

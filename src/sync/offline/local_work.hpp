@@ -5,9 +5,9 @@
 #include <functional>
 #include <string>
 
-#include "sync/offline/attachments.hpp"
 #include "sync/lists/local_copies.hpp"
 #include "sync/lists/stored_lists.hpp"
+#include "sync/offline/attachments.hpp"
 
 namespace syncline::sync {
 

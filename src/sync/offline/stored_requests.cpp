@@ -7,6 +7,7 @@
 #include "bus/grants.hpp"
 #include "bus/incarnation.hpp"
 #include "sync/offline/row_fields.hpp"
+#include "sync/status_watch.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -118,7 +119,7 @@ bool StoredRequests::resume(const std::string& url, std::uint64_t id) {
   // A file goes to the object that has the URL now.
   if (!request.is_deletion()) request.target = {};
   store_.put(std::move(request));
-  if (has_deletion(url)) ports_.shelve(url, {Code::kGone, url + " was deleted"});
+  if (has_deletion(url)) ports_.copies.shelve(url, deleted_error(url));
   changed(url);
   return true;
 }
@@ -147,7 +148,7 @@ void StoredRequests::cancel_if(const std::string& url,
 
 void StoredRequests::changed(const std::string& url) {
   hooks_.on_changed(url);
-  ports_.on_requests_changed();
+  ports_.status.note_write();
   send_later();
 }
 
@@ -175,7 +176,7 @@ void StoredRequests::await_deletion(const std::string& url, std::function<void()
 void StoredRequests::finish_waits() {
   const auto is_awaited = [this](std::uint64_t id) {
     if (!is_unsent(id)) return false;
-    const Replica* const replica = ports_.replica(store_.find(id)->url);
+    const auto replica = ports_.copies.replica(store_.find(id)->url);
     return replica == nullptr || replica->confirmed() || !replica->resolver().held();
   };
   for (Flush& flush : std::exchange(flushes_, {})) {
@@ -240,7 +241,7 @@ void StoredRequests::on_renamed(const std::string& from, const std::string& to) 
 
 bool StoredRequests::must_wait(const StoredRequest& request) const {
   if (request.is_deletion()) return false;
-  const Replica* const replica = ports_.replica(request.url);
+  const auto replica = ports_.copies.replica(request.url);
   return is_leaving(request.url) || (replica != nullptr && !replica->ended() &&
                                      (!replica->confirmed() || request.awaits_creation));
 }
@@ -347,7 +348,7 @@ void StoredRequests::upload_from(const StoredRequest& request, std::uint64_t off
 }
 
 void StoredRequests::uploaded(const StoredRequest& request) {
-  if (!request.keep || !ports_.context.has_copy(request.url)) return cancel(request.id);
+  if (!request.keep || !ports_.copies.has_copy(request.url)) return cancel(request.id);
   attempts_.erase(request.id);
   store_.put({.id = request.id,
               .url = request.url,
@@ -364,8 +365,8 @@ void StoredRequests::deleted(const StoredRequest& request, bool is_spared) {
     hooks_.on_deleted(sent.url, is_spared);
     cancel(sent.id);
   };
-  if (!ports_.is_closed(request.url)) return erased(request, {});
-  ports_.closed->erase(request.url, step<void>(request.id, erased));
+  if (!ports_.copies.is_closed(request.url)) return erased(request, {});
+  ports_.copies.erase(request.url, step<void>(request.id, erased));
 }
 
 void StoredRequests::failed(const StoredRequest& request, const Error& why) {
@@ -395,12 +396,13 @@ void StoredRequests::reject(StoredRequest request, const Error& why) {
     rejected.rejected_ms = ports_.context.wall_ms();
     store_.put(std::move(rejected));
     changed(url);
-    ports_.context.executor().post(
-        scope_.bind([this, url, error] { ports_.on_rejected(url, error); }));
+    ports_.context.executor().post(scope_.bind([this, url, error] {
+      if (const auto& hook = ports_.options.hooks.on_rejected) hook(url, error);
+    }));
   };
   // The copy returns with its edits, which a flush() then waits for.
-  if (request.is_deletion() && ports_.is_closed(url))
-    return ports_.closed->load(url, step<void>(request.id, finish));
+  if (request.is_deletion() && ports_.copies.is_closed(url))
+    return ports_.copies.load(url, step<void>(request.id, finish));
   finish(std::move(request), {});
 }
 

@@ -25,7 +25,7 @@
 
 namespace syncline::sync {
 
-/// The prefix of a nonce from Syncer::open(). It is not part of base64.
+/// The prefix of a nonce from Copies::open(). It is not part of base64.
 inline constexpr const char* kMergingNonce = "open:";
 
 /// A create that no room has confirmed: sent again, as it is, until one answers. Its first state is

@@ -10,7 +10,7 @@
 #include "adapters/sqlite/maintenance.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "storage/contents.hpp"
-#include "sync/damaged_copy.hpp"
+#include "sync/copies/damaged_copy.hpp"
 #include "sync/replica_store.hpp"
 #include "syncline/encryption/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"

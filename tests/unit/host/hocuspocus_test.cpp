@@ -71,8 +71,8 @@ const std::string kRefused = "\1D\10\0"s;
 class HocuspocusRulesTest : public HypertiesTest, private transport::ConnectionEvents {
  protected:
   void create(const Value& access) {
-    ASSERT_TRUE(ask<Syncer::Object>([&](auto done) {
-                  alice_->syncer->create(
+    ASSERT_TRUE(ask<Object>([&](auto done) {
+                  alice_->syncer->copies().create(
                       kUrl, Value::parse(R"({"locked": 1, "list": ["a"], "free": {}})"),
                       {.access = access}, done);
                 }).ok());
@@ -103,7 +103,8 @@ class HocuspocusRulesTest : public HypertiesTest, private transport::ConnectionE
   }
   void set_access(const char* access) {
     heard_.clear();
-    EXPECT_TRUE(done([&](auto then) { alice_->syncer->set_access(kUrl, access, 0, then); }).ok());
+    EXPECT_TRUE(
+        done([&](auto then) { alice_->syncer->calls().set_access(kUrl, access, 0, then); }).ok());
   }
 
   void on_message(ByteView message) override {

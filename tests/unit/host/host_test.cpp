@@ -65,8 +65,8 @@ TEST_F(HostTest, ACreationThatTakesMinutesDoesNotTimeOut) {
   const auto alice = hyperty(kAlice);
   host_.bus().hold_object_messages();
   std::optional<bool> created;
-  alice->syncer->create("comm://example.org/slow", Value::object(), {},
-                        [&](const auto& result) { created = result.ok(); });
+  alice->syncer->copies().create("comm://example.org/slow", Value::object(), {},
+                                 [&](const auto& result) { created = result.ok(); });
   for (int second = 0; second < 300; ++second) executor_.advance(std::chrono::seconds(1));
   EXPECT_EQ(created, std::nullopt);
   host_.bus().release_object_messages();
@@ -169,7 +169,7 @@ TEST_F(HostTest, PrivateObjectsAreForTheInvitedWhoHearOfThem) {
   EXPECT_EQ(invited_to(*bob), std::vector<std::string>{kBoard});
   EXPECT_NO_THROW(subscribe(*bob));
   EXPECT_EQ(subscribe_code(*carol), Code::kDenied);
-  EXPECT_TRUE(done([&](auto then) { alice->syncer->invite(kBoard, kCarol, then); }).ok());
+  EXPECT_TRUE(done([&](auto then) { alice->syncer->calls().invite(kBoard, kCarol, then); }).ok());
   EXPECT_EQ(invited_to(*carol), std::vector<std::string>{kBoard});
   EXPECT_NO_THROW(subscribe(*carol));
 }
@@ -187,8 +187,8 @@ TEST_F(HostTest, DeletingEndsAllCopiesAndTheUrlIsGone) {
   const auto bob = hyperty(kBob);
   const DataObject mine = create(*alice, Value::object({{"n", 1}}), {.access = "open"});
   const DataObject theirs = subscribe(*bob);
-  EXPECT_FALSE(done([&](auto then) { bob->syncer->remove(kBoard, then); }).ok());
-  EXPECT_TRUE(done([&](auto then) { alice->syncer->remove(kBoard, then); }).ok());
+  EXPECT_FALSE(done([&](auto then) { bob->syncer->copies().remove(kBoard, then); }).ok());
+  EXPECT_TRUE(done([&](auto then) { alice->syncer->copies().remove(kBoard, then); }).ok());
   EXPECT_EQ(theirs["n"].as<int>(), 1);
   EXPECT_THROW(theirs["n"] = 2, Error);
   EXPECT_THROW(mine["n"] = 2, Error);
@@ -207,8 +207,9 @@ TEST_F(HostTest, AnUrlIsTakenOnce) {
   } catch (const Error& error) {
     EXPECT_EQ(error.reason(), "exists");
   }
-  EXPECT_EQ(ask<Syncer::Object>(
-                [&](auto then) { bob->syncer->create("no url", Value::object(), {}, then); })
+  EXPECT_EQ(ask<Object>([&](auto then) {
+              bob->syncer->copies().create("no url", Value::object(), {}, then);
+            })
                 .error()
                 .code(),
             Code::kMalformed);
@@ -218,20 +219,23 @@ TEST_F(HostTest, AnswersWithoutACopy) {
   const auto alice = hyperty(kAlice);
   create(*alice, Value::object({{"list", Value::array({1, 2})}}));
   Syncer& syncer = *alice->syncer;
-  EXPECT_EQ(*ask<Value>([&](auto then) { syncer.read(kBoard, {.pointer = "/list/1"}, then); }),
-            Value(2));
+  EXPECT_EQ(
+      *ask<Value>([&](auto then) { syncer.calls().read(kBoard, {.pointer = "/list/1"}, then); }),
+      Value(2));
   EXPECT_TRUE(ask<bus::Edited>([&](auto then) {
-                syncer.edit(kBoard, {}, {{.op = "set", .pointer = "/done", .value = true}}, then);
+                syncer.calls().edit(kBoard, {}, {{.op = "set", .pointer = "/done", .value = true}},
+                                    then);
               }).ok());
-  EXPECT_EQ(*ask<Value>([&](auto then) { syncer.read(kBoard, {.pointer = "/done"}, then); }),
-            Value(true));
-  const Value about = *ask<Value>([&](auto then) { syncer.describe(kBoard, then); });
+  EXPECT_EQ(
+      *ask<Value>([&](auto then) { syncer.calls().read(kBoard, {.pointer = "/done"}, then); }),
+      Value(true));
+  const Value about = *ask<Value>([&](auto then) { syncer.calls().describe(kBoard, then); });
   EXPECT_EQ(*about.find("owner"), Value(kAlice));
-  const auto entries =
-      ask<std::vector<bus::Entry>>([&](auto then) { syncer.list("comm://**", "", 10, then); });
+  const auto entries = ask<std::vector<bus::Entry>>(
+      [&](auto then) { syncer.calls().list("comm://**", "", 10, then); });
   ASSERT_EQ(entries->size(), 1u);
   EXPECT_EQ(entries->at(0).url, kBoard);
-  const auto state = ask<Bytes>([&](auto then) { syncer.fetch(kBoard, then); });
+  const auto state = ask<Bytes>([&](auto then) { syncer.calls().fetch(kBoard, then); });
   crdt::Doc copy({.client = 1});
   EXPECT_FALSE(copy.apply_update_v1(*state)->pending);
   EXPECT_EQ((*copy.root("data", crdt::TypeKind::kMap))->to_json(),
@@ -246,13 +250,14 @@ TEST_F(HostTest, ImportsADocumentIntoAnObjectAndAsOne) {
   const Bytes bytes = document.encode_state_as_update_v1();
   const DataObject mine = create(*alice, Value::object({{"own", 1}}));
   const DataObject theirs = subscribe(*bob);
-  ASSERT_TRUE(alice->syncer->import(kBoard, bytes).ok());
+  ASSERT_TRUE(alice->syncer->copies().import(kBoard, bytes).ok());
   settle();
   EXPECT_EQ(theirs.get(), Value::object({{"own", 1}, {"imported", 1}}));
-  EXPECT_EQ(bob->syncer->import(kBoard, bytes).error().code(), Code::kDenied);
+  EXPECT_EQ(bob->syncer->copies().import(kBoard, bytes).error().code(), Code::kDenied);
 
-  const auto made = ask<Syncer::Object>(
-      [&](auto then) { bob->syncer->create_from("comm://example.org/other", bytes, {}, then); });
+  const auto made = ask<Object>([&](auto then) {
+    bob->syncer->copies().create_from("comm://example.org/other", bytes, {}, then);
+  });
   ASSERT_TRUE(made.ok()) << made.error().message();
   EXPECT_EQ(DataObject(*made).get(), Value::object({{"imported", 1}}));
 }
@@ -489,7 +494,7 @@ TEST_F(HostTest, ARefusedCreateLeavesWhoeverFollowsTheObjectAlone) {
   theirs["n"] = 1;
   settle();
   EXPECT_EQ(mine.get().to_json(), R"({"n":1})");
-  EXPECT_TRUE(done([&](auto told) { alice->syncer->catch_up(kBoard, told); }).ok());
+  EXPECT_TRUE(done([&](auto told) { alice->syncer->copies().catch_up(kBoard, told); }).ok());
 }
 
 TEST_F(HostTest, ARefusedCreateEndsNoSubscriptionThatWasAskedForMeanwhile) {
@@ -497,7 +502,7 @@ TEST_F(HostTest, ARefusedCreateEndsNoSubscriptionThatWasAskedForMeanwhile) {
   const DataObject theirs = create(*bob, Value::object({{"n", 0}}), {.access = "open"});
   const auto alice = hyperty(kAlice);
   theirs["n"] = 1;  // The room answers once this is stored: both at a time.
-  alice->syncer->create(kBoard, Value::object(), {}, [](const auto&) {});
+  alice->syncer->copies().create(kBoard, Value::object(), {}, [](const auto&) {});
   const DataObject mine = subscribe(*alice);
   theirs["n"] = 2;
   settle();

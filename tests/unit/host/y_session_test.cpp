@@ -68,7 +68,7 @@ TEST_F(YSessionTest, SharesOneObjectWithSyncApiClients) {
   one->sync();
   one->update(entry(1, "a"));
   const auto alice = hyperty(kAlice);
-  EXPECT_EQ(*ask<Value>([&](auto done) { alice->syncer->read(kRoom, {}, done); }),
+  EXPECT_EQ(*ask<Value>([&](auto done) { alice->syncer->calls().read(kRoom, {}, done); }),
             Value::object({{"a", 1}}));
 }
 
@@ -416,7 +416,7 @@ TEST_F(YSessionTest, LeavesOutAnotherAuthorsUpdateWithoutClosing) {
   bob->send(awareness(2, 1, "{}"));
   const auto reader = hyperty(kAlice);
   const auto stored = [&] {
-    return *ask<Value>([&](auto done) { reader->syncer->read(kRoom, {}, done); });
+    return *ask<Value>([&](auto done) { reader->syncer->calls().read(kRoom, {}, done); });
   };
   bob->update(second);
   bob->update(second, y::Sync::kStep2);

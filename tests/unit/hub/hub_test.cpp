@@ -141,7 +141,8 @@ TEST_F(HubTest, SpeaksWithYjsClients) {
                                 .identity = "hyperty://example.org/alice",
                                 .token = {}}});
   std::optional<bool> known;
-  syncer.describe("yjs://local/my%20room", [&](Result<Value> about) { known = about.ok(); });
+  syncer.calls().describe("yjs://local/my%20room",
+                          [&](Result<Value> about) { known = about.ok(); });
   executor_.run();
   EXPECT_EQ(known, true);
 }

@@ -297,7 +297,7 @@ TEST_F(BusyRestTest, WhoWaitsTooLongIsToldToComeBack) {
   host::LoopbackConnector connector(executor_, host_);
   sync::Syncer owner(executor_, executor_, random_, connector,
                      {.link = {.url = {}, .identity = "hyperty://example.org/alice"}});
-  owner.subscribe("comm://example.org/board", [](const Result<sync::Syncer::Object>&) {});
+  owner.copies().subscribe("comm://example.org/board", [](const Result<sync::Object>&) {});
   const Handle never =
       owner.talk("comm://example.org/board").handle("execute:ask", [](const auto&, const auto&) {});
   executor_.advance(Duration{0});

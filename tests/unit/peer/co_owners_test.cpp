@@ -61,7 +61,7 @@ TEST_F(CoOwners, OnlyTheFounderNamesAndRemovesOwnersAndDeletes) {
   EXPECT_EQ(outcome_of(olga.kick(url, alice)), "owner");
   EXPECT_THROW(ticket_of(olga, "owner"), Error);
   const auto deleted =
-      olga.request<void>([&](auto& client, auto done) { client.remove(url, done); });
+      olga.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); });
   ASSERT_EQ(outcome_of(deleted), "denied");
   EXPECT_EQ(deleted.error().message(), "only the founder of " + url + " can delete it");
 

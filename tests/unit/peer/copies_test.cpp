@@ -7,7 +7,8 @@ namespace {
 class PeerCopies : public PeersFixture {
  protected:
   void delete_board() {
-    alice.request<void>([&](auto& client, auto done) { client.remove(url, done); }).or_throw();
+    alice.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); })
+        .or_throw();
   }
   static Value invitations_of(const SimulatedPeer& peer) {
     return peer.process->core.status()["invitations"];
@@ -45,7 +46,7 @@ TEST_F(PeerCopies, ADeletionKeepsOnlyTheCopiesWithUnsentChanges) {
     EXPECT_EQ(bob.download(url, file).value(), photo_of(1000));
     EXPECT_EQ(bob.warnings(), "deleted");
   }
-  bob.request<void>([&](auto& client, auto done) { client.remove(url, done); }).or_throw();
+  bob.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); }).or_throw();
   settle();
   EXPECT_EQ(bob.object(url)->ledger().data_entries() + bob.stored_parts(), 0U);
   EXPECT_EQ(bob.warnings(), "");

@@ -231,7 +231,8 @@ TEST_F(PeerFiles, DeletingTheObjectErasesItsFiles) {
   SimulatedPeer& relay = use_relay();
   alice.upload(url, photo).value();
   settle();
-  alice.request<void>([&](auto& client, auto done) { client.remove(url, done); }).or_throw();
+  alice.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); })
+      .or_throw();
   settle();
   for (const SimulatedPeer* peer : {&alice, &relay})
     EXPECT_TRUE(peer->disk.durable().list("~files/**", "", 10).empty());

@@ -50,7 +50,8 @@ TEST_F(PeerFirstUses, MergeAfterARebaseOfTheQueue) {
   theirs["title"].text().insert(0, "Our ");
 
   // This map reaches Alice's room first, so her client's yields, and its later edits are reapplied.
-  alice.client().edit(url, {}, {{"set", "/labels", Value::object({{"a", 1}})}}, [](const auto&) {});
+  alice.client().calls().edit(url, {}, {{"set", "/labels", Value::object({{"a", 1}})}},
+                              [](const auto&) {});
   ours["labels"] = Value::object({{"b", 2}});
   Counter(ours["votes"]).add(2);
   ours["title"].text().erase(1, 1);

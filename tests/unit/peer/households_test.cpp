@@ -147,9 +147,9 @@ TEST_F(Household, OnlyTheCodeDeletesAChildOrAllOfThem) {
   const std::string other = url + "/winter";
   for (const std::string& child : {album, other}) bob.create_at(child, {{"n", 1}}).or_throw();
   settle();
-  EXPECT_EQ(
-      outcome_of(bob.request<void>([&](auto& client, auto done) { client.remove(album, done); })),
-      "denied");
+  EXPECT_EQ(outcome_of(bob.request<void>(
+                [&](auto& client, auto done) { client.copies().remove(album, done); })),
+            "denied");
   recover(alice, album, {{"delete", true}}).value();
   wait_until_sent(alice).value();
   settle();
@@ -262,7 +262,7 @@ TEST_F(Household, AChildIsNotShownBeforeItsContentIsHere) {
   SimulatedPeer& bob = start("bob", {relay.address()});
   alice.invite(url, bob, "reader").value();
   wait_until_sent(alice).value();
-  bob.client().read(url, {}, [](const Result<Value>&) {});
+  bob.client().calls().read(url, {}, [](const Result<Value>&) {});
   ASSERT_TRUE(world.run_until([&] { return has(bob, album); }, 20s));
   EXPECT_EQ(bob.get(album).value()["text"].string().size(), 2'000'000U);
 }

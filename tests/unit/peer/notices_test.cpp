@@ -86,7 +86,7 @@ TEST_F(PeerNotices, AWriteBehindASlowKickGetsTheNewKey) {
   settle();
   network.part({&relay.node}, simulation::Partition::kStall);
   const Duration before = world.now();
-  alice.client().kick(url, phone.identity(), "", [](const Result<void>&) {});
+  alice.client().calls().kick(url, phone.identity(), "", [](const Result<void>&) {});
   alice.set(url, "secret", 1).or_throw();
   EXPECT_LT(world.now() - before, 6s);
   EXPECT_EQ(alice.warnings(), "kick");
@@ -109,7 +109,8 @@ TEST_F(PeerNotices, WaitingUntilReceivedGivesUpAMemberThatIsRemovedMeanwhile) {
   SimulatedPeer& phone = member("phone", "writer", alice);
   settle();
   network.part({&phone.node}, simulation::Partition::kStall);
-  world.after(1s, [&] { alice.client().kick(url, phone.identity(), "", [](const auto&) {}); });
+  world.after(1s,
+              [&] { alice.client().calls().kick(url, phone.identity(), "", [](const auto&) {}); });
   const Duration before = world.now();
   EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "ok");
   EXPECT_GE(world.now() - before, 1s);
@@ -254,7 +255,8 @@ TEST_F(PeerNotices, APastedTicketMayHaveWhiteSpaceAnywhere) {
 TEST_F(PeerNotices, ADescriptionHasTheRolesOfTheMembers) {
   SimulatedPeer& bob = member("bob", "writer", relay);
   const Value about =
-      bob.request<Value>([&](auto& client, auto done) { client.describe(url, done); }).value();
+      bob.request<Value>([&](auto& client, auto done) { client.calls().describe(url, done); })
+          .value();
   std::map<std::string, std::string> roles;
   for (const Value& one : about["members"].items())
     roles.emplace(one["identity"].string(), one["role"].string());

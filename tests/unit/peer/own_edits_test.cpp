@@ -93,7 +93,7 @@ TEST_F(OwnEdits, ResumingWhileARevocationArrivesLeavesNoGapInTheLog) {
   // Bob's disk is busy, so the revocation waits for the next commit.
   const auto is_retracted = [&] { return !bob.object(url)->ledger().retracted().empty(); };
   for (int n = 0; n < 20'000 && !is_retracted(); ++n) {
-    bob.client().edit(url, {}, {{"set", "/n", n}}, [](const auto&) {});
+    bob.client().calls().edit(url, {}, {{"set", "/n", n}}, [](const auto&) {});
     world.run_until(is_retracted, 1ms);
   }
   ASSERT_TRUE(is_retracted());
@@ -141,7 +141,7 @@ TEST_F(OwnEdits, ARemovedMemberExportsAndDeletesItsCopy) {
   lose_edits(nullptr);
   EXPECT_EQ(bob.exported(url),
             Value::object({{"title", "Bob's plan"}, {"chapter", "a week of work"}}));
-  bob.request<void>([&](auto& client, auto done) { client.remove(url, done); }).or_throw();
+  bob.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); }).or_throw();
   restart(bob);
   settle();
   EXPECT_TRUE(bob.status_of(url).is_null());

@@ -58,9 +58,9 @@ TEST_F(PeerRecovery, ASecondOwnerRemovesALostLaptopWhoseLastWorkStays) {
 TEST_F(PeerRecovery, ADeviceCanNeitherDeleteTheObjectNorRemoveAnOwner) {
   SimulatedPeer& phone = second_owner("phone");
   EXPECT_EQ(outcome_of(alice.kick(url, phone)), "denied");
-  EXPECT_EQ(
-      outcome_of(alice.request<void>([&](auto& client, auto done) { client.remove(url, done); })),
-      "denied");
+  EXPECT_EQ(outcome_of(alice.request<void>(
+                [&](auto& client, auto done) { client.copies().remove(url, done); })),
+            "denied");
   recover(alice, {{"delete", true}}).value();
   settle();
   EXPECT_EQ(phone.get(url).error().code(), Code::kGone);

@@ -83,7 +83,8 @@ TEST_F(PeerRelays, ARelayCatchesUpOnOneObjectWhenAnotherMakesRoom) {
   const std::string late = alice.create("late", Value::object({{"text", std::string(5000, 'c')}}));
   EXPECT_EQ(outcome_of(wait_until_sent(alice)), "timeout");
   EXPECT_EQ(relay.warnings(), "quota");
-  alice.request<void>([&](auto& client, auto done) { client.remove(large, done); }).or_throw();
+  alice.request<void>([&](auto& client, auto done) { client.copies().remove(large, done); })
+      .or_throw();
   EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
   settle();
   EXPECT_EQ(relay.warnings(), "");
@@ -110,7 +111,7 @@ TEST_F(PeerRelays, PresenceAndEventsCrossARelayThatCanNeitherReadNorRepeatThem) 
       return one.second == Value("a secret cursor");
     });
   };
-  alice.client().send_event(url, "rang", "secret", [](const Result<void>&) {});
+  alice.client().calls().send_event(url, "rang", "secret", [](const Result<void>&) {});
   world.run_for(1s);
   EXPECT_TRUE(sees_alice());
   for (const peer::Message& again : std::vector(sealed))

@@ -34,8 +34,9 @@ TEST_F(PeerSharing, AMemberOfOneObjectLearnsNothingOfAnother) {
 
 TEST_F(PeerSharing, FeaturesThatDependOnOrderAreRejected) {
   const auto create = [&](const std::string& where, const sync::CreateRequest& options) {
-    return outcome_of(alice.request<sync::Syncer::Object>(
-        [&](auto& client, auto done) { client.create(where, Value::object(), options, done); }));
+    return outcome_of(alice.request<sync::Object>([&](auto& client, auto done) {
+      client.copies().create(where, Value::object(), options, done);
+    }));
   };
   const auto ask = [&](const auto& begin) { return outcome_of(alice.request<void>(begin)); };
   EXPECT_EQ(create("peer://self/a", {.access = "open"}), "unsupported");
@@ -43,15 +44,17 @@ TEST_F(PeerSharing, FeaturesThatDependOnOrderAreRejected) {
             "unsupported");
   EXPECT_EQ(create("peer://" + std::string(52, 'a') + "/a", {}), "denied");
   EXPECT_EQ(create("comm://local/a", {.access = "open"}), "ok");
-  EXPECT_EQ(ask([&](auto& client, auto done) { client.set_access(url, "open", 0, done); }),
+  EXPECT_EQ(ask([&](auto& client, auto done) { client.calls().set_access(url, "open", 0, done); }),
             "unsupported");
-  EXPECT_EQ(ask([&](auto& client, auto done) { client.transfer(url, "hyperty://a/b", {}, done); }),
+  EXPECT_EQ(ask([&](auto& client, auto done) {
+              client.calls().transfer(url, "hyperty://a/b", {}, done);
+            }),
             "unsupported");
-  EXPECT_EQ(ask([&](auto& client, auto done) { client.set_auto_compact(url, true, done); }),
+  EXPECT_EQ(ask([&](auto& client, auto done) { client.calls().set_auto_compact(url, true, done); }),
             "unsupported");
-  EXPECT_EQ(
-      outcome_of(alice.request<Value>([&](auto& client, auto done) { client.compact(url, done); })),
-      "unsupported");
+  EXPECT_EQ(outcome_of(alice.request<Value>(
+                [&](auto& client, auto done) { client.calls().compact(url, done); })),
+            "unsupported");
 }
 
 TEST_F(PeerSharing, AKickUndoesOnlyWhatNoRemainingWriterHasSeen) {
@@ -200,13 +203,13 @@ TEST_F(PeerSharing, ADamagedCopyIsReportedAndCanBeFetchedAgain) {
   bob.disk.restore(damaged);
   bob.start();
   EXPECT_EQ(outcome_of(bob.get(url)), "storage");
-  bob.request<void>([&](auto& client, auto done) { client.remove(url, done); }).or_throw();
+  bob.request<void>([&](auto& client, auto done) { client.copies().remove(url, done); }).or_throw();
   EXPECT_EQ(member_at(bob, "title"), Value("Plan"));
 }
 
 TEST_F(PeerSharing, ADeletionReachesMembersAndDropsTheContent) {
   SimulatedPeer& bob = member("bob", "writer", alice);
-  const auto remove = [&](auto& client, auto done) { client.remove(url, done); };
+  const auto remove = [&](auto& client, auto done) { client.copies().remove(url, done); };
   EXPECT_EQ(outcome_of(bob.request<void>(remove)), "denied");
   EXPECT_EQ(outcome_of(alice.request<void>(remove)), "ok");
   settle();

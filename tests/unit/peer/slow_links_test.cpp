@@ -19,7 +19,7 @@ class PeerLinks : public PeersFixture {
   }
   void read(SimulatedPeer& peer) {
     answer.reset();
-    peer.client().read(url, {}, [this](Result<Value> value) { answer = std::move(value); });
+    peer.client().calls().read(url, {}, [this](Result<Value> value) { answer = std::move(value); });
   }
   void await_answer() {
     ASSERT_TRUE(world.run_until([this] { return answer.has_value(); }, 5min));

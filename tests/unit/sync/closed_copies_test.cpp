@@ -30,23 +30,25 @@ class ClosedCopiesTest : public HypertiesTest {
     executor_.advance(std::chrono::minutes(1));
   }
   Result<void> close() {
-    return done([&](auto then) { bob_->syncer->close(kBoard, then); });
+    return done([&](auto then) { bob_->syncer->copies().close(kBoard, then); });
   }
   /// Only a copy in memory can catch up.
   bool is_loaded() {
-    return done([&](auto then) { bob_->syncer->catch_up(kBoard, then); }).ok();
+    return done([&](auto then) { bob_->syncer->copies().catch_up(kBoard, then); }).ok();
   }
   DataObject open(const Value& initial) {
-    return DataObject(ask<Syncer::Object>([&](auto then) {
-                        bob_->syncer->open(kBoard, initial, {}, then);
+    return DataObject(ask<Object>([&](auto then) {
+                        bob_->syncer->copies().open(kBoard, initial, {}, then);
                       }).take_or_throw());
   }
   void resume(std::uint64_t id) {
-    done([&](auto then) { bob_->syncer->resume(kBoard, id, then); }).or_throw();
+    done([&](auto then) { bob_->syncer->rejected_work().resume(kBoard, id, then); }).or_throw();
     done([&](auto then) { bob_->syncer->flush(then); }).or_throw();
   }
   void set_access(const char* access) {
-    done([&](auto then) { alice_->syncer->set_access(kBoard, access, 0, then); }).or_throw();
+    done([&](auto then) {
+      alice_->syncer->calls().set_access(kBoard, access, 0, then);
+    }).or_throw();
   }
   void SetUp() override { start_bob(); }
 
@@ -62,7 +64,7 @@ TEST_F(ClosedCopiesTest, AStartListsASettledCopyAndLoadsItOnlyOnRequest) {
   subscribe(*bob_);
   start_bob();
   EXPECT_EQ(std::ranges::count(sequence_, "bob -> subscribe"), 0);
-  EXPECT_EQ(bob_->syncer->urls(), std::vector<std::string>{kBoard});
+  EXPECT_EQ(bob_->syncer->copies().urls(), std::vector<std::string>{kBoard});
   EXPECT_EQ(try_create(*bob_, Value::object()).error().reason(), "exists");
   hers_["title"] = "Plan B";
   go_offline();
@@ -94,11 +96,11 @@ TEST_F(ClosedCopiesTest, ClosingEndsTheObjectAndItsEditsStillGoOut) {
   ASSERT_TRUE(close().ok());
   EXPECT_EQ(his.ended()->reason(), "unsubscribed");
   EXPECT_THROW(his["title"] = "late", Error);
-  EXPECT_EQ(bob_->syncer->take_losses().unsent.size(), 1U);
+  EXPECT_EQ(bob_->syncer->sign_out().take_losses().unsent.size(), 1U);
   go_online();
   EXPECT_EQ(hers_["title"], "Plan B");
   EXPECT_FALSE(is_loaded());
-  EXPECT_TRUE(bob_->syncer->rejected().empty());
+  EXPECT_TRUE(bob_->syncer->rejected_work().list().empty());
   go_offline();
   EXPECT_EQ(subscribe(*bob_)["title"], "Plan B");
 }
@@ -119,7 +121,7 @@ TEST_F(ClosedCopiesTest, AListenerMayReopenTheCopyThatEnds) {
   const DataObject his = subscribe(*bob_);
   std::optional<DataObject> again;
   const Handle listening = his.on_end([&](const Error&) {
-    bob_->syncer->subscribe(kBoard, [&](Result<Syncer::Object> copy) { again.emplace(*copy); });
+    bob_->syncer->copies().subscribe(kBoard, [&](Result<Object> copy) { again.emplace(*copy); });
   });
   ASSERT_TRUE(close().ok());
   hers_["title"] = "Plan B";
@@ -137,21 +139,55 @@ TEST_F(ClosedCopiesTest, ARejectedEditOfAClosedCopyIsReportedAndResumed) {
   EXPECT_EQ(bob_->refused, std::vector<std::string>{"denied"});
   set_access("open");
   start_bob();
-  resume(bob_->syncer->rejected().at(0).id);
+  resume(bob_->syncer->rejected_work().list().at(0).id);
   EXPECT_EQ(hers_["title"], "Plan B");
   EXPECT_FALSE(is_loaded());
 }
 
+TEST_F(ClosedCopiesTest, EachCallLeadsToTheStateThatTheReadmeNames) {
+  using enum Copies::State;
+  Copies& copies = bob_->syncer->copies();
+  const auto ignore = [](const auto&) {};
+  const auto expect = [&](Copies::State at_once, Copies::State in_the_end) {
+    EXPECT_EQ(copies.state_of(kBoard), at_once);
+    settle();
+    EXPECT_EQ(copies.state_of(kBoard), in_the_end);
+  };
+  copies.subscribe(kBoard, ignore);
+  expect(kSubscribing, kOpen);
+  copies.close(kBoard, ignore);
+  expect(kLeaving, kClosed);
+  copies.subscribe(kBoard, ignore);
+  expect(kLoading, kOpen);
+  copies.unsubscribe(kBoard, ignore);
+  copies.subscribe(kBoard, ignore);
+  expect(kOpen, kOpen);
+  copies.forget(kBoard, ignore);
+  expect(kOpen, kAbsent);
+
+  subscribe(*bob_);
+  go_offline();
+  copies.remove(kBoard, ignore);
+  expect(kDeleting, kDeleting);
+  EXPECT_EQ(try_subscribe(*bob_).error().code(), Code::kGone);
+  EXPECT_EQ(try_create(*bob_, Value::object()).error().reason(), "deleting");
+  copies.forget(kBoard, ignore);
+  expect(kDeleting, kAbsent);
+}
+
 TEST_F(ClosedCopiesTest, UnsubscribingOrRemovingDeletesAClosedCopy) {
   done([&](auto then) {
-    alice_->syncer->transfer(kBoard, kBob, {.at_once = true}, then);
+    alice_->syncer->calls().transfer(kBoard, kBob, {.at_once = true}, then);
   }).or_throw();
-  for (const auto call : {&Syncer::unsubscribe, &Syncer::remove}) {
+  for (const bool removes : {false, true}) {
     subscribe(*bob_);
     ASSERT_TRUE(close().ok());
-    ASSERT_TRUE(done([&](auto then) { (*bob_->syncer.*call)(kBoard, then); }).ok());
+    Copies& copies = bob_->syncer->copies();
+    done([&](auto then) {
+      removes ? copies.remove(kBoard, then) : copies.unsubscribe(kBoard, then);
+    }).or_throw();
     start_bob();
-    EXPECT_TRUE(bob_->syncer->urls().empty());
+    EXPECT_TRUE(bob_->syncer->copies().urls().empty());
   }
 }
 
@@ -159,9 +195,9 @@ TEST_F(ClosedCopiesTest, ASignOutComparesClosedCopiesWithTheHub) {
   subscribe(*bob_);
   const auto losses = [&] {
     done([&](auto then) {
-      bob_->syncer->prepare_sign_out(std::chrono::seconds(5), then);
+      bob_->syncer->sign_out().prepare(std::chrono::seconds(5), then);
     }).or_throw();
-    return bob_->syncer->take_losses().unsent;
+    return bob_->syncer->sign_out().take_losses().unsent;
   };
   start_bob();
   EXPECT_TRUE(losses().empty());
@@ -176,7 +212,7 @@ TEST_F(ClosedCopiesTest, ASignOutComparesClosedCopiesWithTheHub) {
 }
 
 TEST_F(ClosedCopiesTest, KeepingNeedsADataFile) {
-  EXPECT_EQ(done([&](auto then) { alice_->syncer->close(kBoard, then); }).error().code(),
+  EXPECT_EQ(done([&](auto then) { alice_->syncer->copies().close(kBoard, then); }).error().code(),
             Code::kMalformed);
   EXPECT_EQ(close().error().code(), Code::kNotFound);
 }
@@ -194,7 +230,7 @@ class OvertakenWithHookTest : public ClosedCopiesTest {
     edit();
     go_online();
     EXPECT_EQ(his.get(), hers_.get());
-    return bob_->syncer->rejected();
+    return bob_->syncer->rejected_work().list();
   }
 };
 
@@ -242,12 +278,13 @@ TEST_F(OtherInitialValueTest, ResumingMergesTheEditsAndParksThoseWithoutAPlace) 
   go_online();
   go_offline();
   go_online();
-  ASSERT_EQ(bob_->syncer->rejected().size(), 1U) << "only the program can decide";
-  EXPECT_NE(bob_->syncer->rejected()[0].why.message().find("resume"), std::string::npos);
+  ASSERT_EQ(bob_->syncer->rejected_work().list().size(), 1U) << "only the program can decide";
+  EXPECT_NE(bob_->syncer->rejected_work().list()[0].why.message().find("resume"),
+            std::string::npos);
   resume(0);
   EXPECT_EQ(hers_.get(), Value::parse(R"({"title": "Plan", "log": {"monday": 1}})"));
   EXPECT_EQ(his.get(), hers_.get());
-  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected_work().list();
   ASSERT_EQ(parked.size(), 1U);
   EXPECT_EQ(parked[0].changes.size(), 2U);
 }
@@ -263,11 +300,12 @@ TEST_F(OtherInitialValueTest, ANewTextNeverReplacesAnotherUsersText) {
   his["more"]["notes"].text().insert(0, "his too");
   go_online();
   resume(0);
-  const RejectedEdit parked = bob_->syncer->rejected().at(0);
+  const RejectedEdit parked = bob_->syncer->rejected_work().list().at(0);
   EXPECT_EQ(parked.changes.size(), 2U);
-  EXPECT_EQ(
-      done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).error().reason(),
-      "text_changed");
+  EXPECT_EQ(done([&](auto then) { bob_->syncer->rejected_work().resume(kBoard, parked.id, then); })
+                .error()
+                .reason(),
+            "text_changed");
   EXPECT_EQ(hers_.get(), before);
 }
 
@@ -283,8 +321,8 @@ TEST_F(OtherInitialValueTest, ASetElementNeverShiftsTheHubsList) {
   resume(0);
   EXPECT_EQ(hers_["same"].get(), Value::array({0, 7, 5}));
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
-  ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
-  EXPECT_THROW(resume(bob_->syncer->rejected()[0].id), Error);
+  ASSERT_EQ(bob_->syncer->rejected_work().list().size(), 1U);
+  EXPECT_THROW(resume(bob_->syncer->rejected_work().list()[0].id), Error);
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
 }
 
@@ -295,7 +333,7 @@ TEST_F(OtherInitialValueTest, ASetElementOfAListOfAnotherLengthIsParked) {
   go_online();
   resume(0);
   EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 0, 0, 0}));
-  EXPECT_EQ(bob_->syncer->rejected().size(), 1U);
+  EXPECT_EQ(bob_->syncer->rejected_work().list().size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, AnElementIsNotGuessedByItsValue) {
@@ -304,9 +342,9 @@ TEST_F(OtherInitialValueTest, AnElementIsNotGuessedByItsValue) {
   open({{"sizes", Value::array({10, 20, 30})}})["sizes"][1] = 7;
   go_online();
   resume(0);
-  EXPECT_THROW(resume(bob_->syncer->rejected().at(0).id), Error);
+  EXPECT_THROW(resume(bob_->syncer->rejected_work().list().at(0).id), Error);
   EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 10, 20, 30}));
-  EXPECT_EQ(bob_->syncer->rejected().size(), 1U);
+  EXPECT_EQ(bob_->syncer->rejected_work().list().size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, AReadersEditsAreParkedWhole) {
@@ -315,8 +353,8 @@ TEST_F(OtherInitialValueTest, AReadersEditsAreParkedWhole) {
   go_online();
   resume(0);
   EXPECT_EQ(hers_["log"].size(), 0U);
-  EXPECT_EQ(bob_->syncer->rejected().at(0).why.code(), Code::kDenied);
-  EXPECT_EQ(bob_->syncer->rejected().at(0).changes.size(), 1U);
+  EXPECT_EQ(bob_->syncer->rejected_work().list().at(0).why.code(), Code::kDenied);
+  EXPECT_EQ(bob_->syncer->rejected_work().list().at(0).changes.size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, ACreatedObjectIsNeverMerged) {
@@ -325,7 +363,7 @@ TEST_F(OtherInitialValueTest, ACreatedObjectIsNeverMerged) {
   go_online();
   resume(0);
   settle();
-  EXPECT_EQ(bob_->syncer->rejected().at(0).why.reason(), "exists");
+  EXPECT_EQ(bob_->syncer->rejected_work().list().at(0).why.reason(), "exists");
   EXPECT_EQ(subscribe(*bob_)["title"], "Mine");
 }
 

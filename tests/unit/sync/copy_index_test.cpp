@@ -57,12 +57,12 @@ class CopyIndexTest : public HypertiesTest {
     stop(end);
     start(on_demand);
   }
-  Result<Syncer::Object> try_open(const std::string& url) {
-    return ask<Syncer::Object>([&](auto then) { bob_->syncer->open(url, {{"n", 0}}, {}, then); });
+  Result<Object> try_open(const std::string& url) {
+    return ask<Object>([&](auto then) { bob_->syncer->copies().open(url, {{"n", 0}}, {}, then); });
   }
   DataObject open(const std::string& url) { return DataObject(try_open(url).take_or_throw()); }
   Result<void> forget(const std::string& url) {
-    return done([&](auto then) { bob_->syncer->forget(url, then); });
+    return done([&](auto then) { bob_->syncer->copies().forget(url, then); });
   }
   void store_reports(bool on_demand = true) {
     start(on_demand);
@@ -70,7 +70,8 @@ class CopyIndexTest : public HypertiesTest {
   }
   Value at_hub(const std::string& url) {
     const auto desk = hyperty(kBob);
-    return ask<Value>([&](auto then) { desk->syncer->read(url, {.pointer = "/n"}, then); }).value();
+    return ask<Value>([&](auto then) { desk->syncer->calls().read(url, {.pointer = "/n"}, then); })
+        .value();
   }
   void overwrite_head(const std::string& object, Bytes head) {
     file_.append({{.object = object, .kind = storage::RecordKind::kHead, .bytes = std::move(head)}},
@@ -85,7 +86,7 @@ class CopyIndexTest : public HypertiesTest {
 TEST_F(CopyIndexTest, AStartReadsOnlyWhatItShows) {
   store_reports();
   restart();
-  EXPECT_EQ(bob_->syncer->urls(), (std::vector{report(0), report(1), report(2)}));
+  EXPECT_EQ(bob_->syncer->copies().urls(), (std::vector{report(0), report(1), report(2)}));
   EXPECT_EQ(open(report(1))["n"], 0);
   EXPECT_EQ(file_.read, Urls{report(1)});
 }
@@ -96,7 +97,7 @@ TEST_F(CopyIndexTest, AFileWithoutAnIndexIsReadOnce) {
   EXPECT_EQ(file_.read.size(), 3U);
   restart(End::kKill);
   EXPECT_TRUE(file_.read.empty());
-  EXPECT_EQ(bob_->syncer->urls().size(), 3U);
+  EXPECT_EQ(bob_->syncer->copies().urls().size(), 3U);
 }
 
 TEST_F(CopyIndexTest, AKillCostsOneReadOfWhatThatRunWrote) {
@@ -139,7 +140,7 @@ TEST_F(CopyIndexTest, DamageIsFoundWhenTheCopyIsUsed) {
   EXPECT_NE(try_open(report(0)).error().message().find("forget("), std::string::npos);
   for (const std::size_t number : {0U, 1U}) EXPECT_TRUE(forget(report(number)).ok());
   restart();
-  EXPECT_EQ(bob_->syncer->urls(), std::vector{report(2)});
+  EXPECT_EQ(bob_->syncer->copies().urls(), std::vector{report(2)});
   EXPECT_EQ(open(report(1))["n"], 0);
 }
 
@@ -148,7 +149,7 @@ TEST_F(CopyIndexTest, ADamagedIndexIsBuiltAgainAndANewerOneIsRefused) {
   stop();
   overwrite_head(storage::kCopyIndexKey, {0});
   start();
-  EXPECT_EQ(bob_->syncer->urls().size(), 3U);
+  EXPECT_EQ(bob_->syncer->copies().urls().size(), 3U);
   restart();
   EXPECT_TRUE(file_.read.empty());
   stop();
@@ -161,8 +162,9 @@ TEST_F(CopyIndexTest, AStartFindsWhatAReadOfTheWholeFileFinds) {
   const auto findings = [this](bool on_demand) {
     cable_.unplug();
     start(on_demand);
-    auto found = std::tuple(bob_->syncer->urls(), bob_->syncer->take_losses().unsent,
-                            bob_->syncer->rejected().size());
+    auto found =
+        std::tuple(bob_->syncer->copies().urls(), bob_->syncer->sign_out().take_losses().unsent,
+                   bob_->syncer->rejected_work().list().size());
     stop(End::kKill);
     return found;
   };
@@ -174,15 +176,15 @@ TEST_F(CopyIndexTest, AStartFindsWhatAReadOfTheWholeFileFinds) {
     const auto ignore = [](const auto&) {};
     const auto action = random() % 16;
     if (action < 5)
-      bob_->syncer->open(url, {{"n", 0}}, {}, [step](const Result<Syncer::Object>& object) {
+      bob_->syncer->copies().open(url, {{"n", 0}}, {}, [step](const Result<Object>& object) {
         if (object.ok()) DataObject{*object}["n"] = step;
       });
-    if (action == 5) bob_->syncer->close(url, ignore);
-    if (action == 6) bob_->syncer->forget(url, ignore);
-    if (action == 7) bob_->syncer->unsubscribe(url, ignore);
+    if (action == 5) bob_->syncer->copies().close(url, ignore);
+    if (action == 6) bob_->syncer->copies().forget(url, ignore);
+    if (action == 7) bob_->syncer->copies().unsubscribe(url, ignore);
     if (action == 8)
-      for (const RejectedEdit& edit : bob_->syncer->rejected())
-        bob_->syncer->discard(edit.url, edit.id, ignore);
+      for (const RejectedEdit& edit : bob_->syncer->rejected_work().list())
+        bob_->syncer->rejected_work().discard(edit.url, edit.id, ignore);
     if (action == 9) cable_.unplug();
     if (action == 10) cable_.plug();
     if (action == 11) file_.fail_appends(Error(Code::kInternal, "storage", "the disk is full"));

@@ -26,7 +26,7 @@ class ForeseenViolationsTest : public HypertiesTest {
   /// a rule that only the hub can apply turns his foresight off.
   Outcome run(const std::function<void(const DataObject&)>& edit, bool by_hub = false) {
     bob_.reset();
-    if (hers_) done([&](auto then) { alice_->syncer->remove(kBoard, then); }).or_throw();
+    if (hers_) done([&](auto then) { alice_->syncer->copies().remove(kBoard, then); }).or_throw();
     const Value rules = Value::parse(R"({"version": 2, "rules": [
         {"effect": "allow", "who": "*", "actions": ["read", "subscribe", "write", "administer", "delete"]},
         {"effect": "deny", "who": "*", "actions": "write", "path": "/other", "when": {"at:/closed": true}}]})");
@@ -53,7 +53,7 @@ class ForeseenViolationsTest : public HypertiesTest {
     EXPECT_EQ(his.get(), hers_->get());
     outcome.content = hers_->get();
     static const std::regex row_index("^/rows/\\d+");
-    for (const RejectedEdit& parked : bob_->syncer->rejected()) {
+    for (const RejectedEdit& parked : bob_->syncer->rejected_work().list()) {
       std::multiset<std::string>& report = outcome.reports.emplace_back();
       report.insert(parked.why.message());
       for (const Change& change : parked.changes) {
@@ -68,7 +68,7 @@ class ForeseenViolationsTest : public HypertiesTest {
 
   void set_schema(const Value& schema) {
     ask<SetSchemaResult>([&](auto then) {
-      alice_->syncer->set_schema({.url = kBoard, .schema = schema}, then);
+      alice_->syncer->calls().set_schema({.url = kBoard, .schema = schema}, then);
     }).take_or_throw();
   }
 
@@ -101,8 +101,10 @@ TEST_F(ForeseenViolationsTest, RejectedShapesAndRowsBetweenValidOnesTakeOneRebui
   EXPECT_EQ(outcome.content["ordered"].members().size(), 50U);
 
   set_schema({});
-  for (const RejectedEdit& parked : bob_->syncer->rejected())
-    EXPECT_TRUE(done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).ok());
+  for (const RejectedEdit& parked : bob_->syncer->rejected_work().list())
+    EXPECT_TRUE(done([&](auto then) {
+                  bob_->syncer->rejected_work().resume(kBoard, parked.id, then);
+                }).ok());
   settle();
   EXPECT_EQ(hers_->at("/shapes/3").get(), Value::parse(R"({"id": 3, "colour": 1, "y": 1})"));
   EXPECT_EQ((*hers_)["rows"].size(), 102U);
@@ -116,7 +118,7 @@ TEST_F(ForeseenViolationsTest, ARejectedElementLeavesRoomForAValidOne) {
   EXPECT_EQ(outcome.content["sizes"], Value::array({1, 2, 1, 3, 5, 7, 9, 11, 13, 15, 17, 19}));
   EXPECT_EQ(outcome.reports.size(), 12U);
   // An index leaves out the elements of earlier reports.
-  EXPECT_EQ(bob_->syncer->rejected().at(3).changes.at(0).index, 5U);
+  EXPECT_EQ(bob_->syncer->rejected_work().list().at(3).changes.at(0).index, 5U);
   EXPECT_EQ(outcome.rebuilds, 1);
 }
 

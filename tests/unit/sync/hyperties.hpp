@@ -54,7 +54,7 @@ struct Hyperty {
 
 class HypertiesTest : public ::testing::Test {
  protected:
-  std::unique_ptr<Hyperty> hyperty(const std::string& identity, Syncer::Options options = {},
+  std::unique_ptr<Hyperty> hyperty(const std::string& identity, Options options = {},
                                    transport::Connector* connector = nullptr) {
     auto made = std::make_unique<Hyperty>();
     Hyperty* const raw = made.get();
@@ -100,16 +100,15 @@ class HypertiesTest : public ::testing::Test {
   }
   Result<void> done(const std::function<void(Done<void>)>& start) { return ask<void>(start); }
 
-  Result<Syncer::Object> try_create(Hyperty& who, const Value& initial,
-                                    CreateRequest request = {}) {
-    return ask<Syncer::Object>(
-        [&](auto done) { who.syncer->create(kBoard, initial, std::move(request), done); });
+  Result<Object> try_create(Hyperty& who, const Value& initial, CreateRequest request = {}) {
+    return ask<Object>(
+        [&](auto done) { who.syncer->copies().create(kBoard, initial, std::move(request), done); });
   }
   DataObject create(Hyperty& who, const Value& initial, CreateRequest request = {}) {
     return DataObject(try_create(who, initial, std::move(request)).take_or_throw());
   }
-  Result<Syncer::Object> try_subscribe(Hyperty& who) {
-    return ask<Syncer::Object>([&](auto done) { who.syncer->subscribe(kBoard, done); });
+  Result<Object> try_subscribe(Hyperty& who) {
+    return ask<Object>([&](auto done) { who.syncer->copies().subscribe(kBoard, done); });
   }
   DataObject subscribe(Hyperty& who) { return DataObject(try_subscribe(who).take_or_throw()); }
 

@@ -11,7 +11,7 @@ using LineTest = SyncerTest;
 TEST_F(LineTest, EveryRequestGetsATypedTimeout) {
   host_.welcome();
   std::optional<Code> code;
-  syncer_->subscribe(kBoard, [&](Result<Syncer::Object> object) { code = object.error().code(); });
+  syncer_->copies().subscribe(kBoard, [&](Result<Object> object) { code = object.error().code(); });
   const auto subscribe = host_.take<bus::Subscribe>();
   ASSERT_TRUE(subscribe);
   executor_.advance(tuning::kQuiet);
@@ -30,7 +30,7 @@ TEST_F(LineTest, ARequestWithoutAConnectionSaysWhy) {
   host_.refusal = Error(Code::kUnavailable, "connection refused");
   host_.hang_up();
   std::optional<Error> error;
-  syncer_->describe(kBoard, [&](Result<Value> value) { error.emplace(value.error()); });
+  syncer_->calls().describe(kBoard, [&](Result<Value> value) { error.emplace(value.error()); });
   executor_.advance(tuning::kRequestTimeout);
   ASSERT_TRUE(error);
   EXPECT_EQ(error->code(), Code::kUnavailable);
@@ -43,7 +43,7 @@ TEST_F(LineTest, ACommandFailsWithTheFirstAttemptToConnect) {
   options_.wait_for_host = false;
   syncer_ = std::make_unique<Syncer>(executor_, executor_, random_, host_, options_);
   std::optional<Error> error;
-  syncer_->describe(kBoard, [&](Result<Value> value) { error.emplace(value.error()); });
+  syncer_->calls().describe(kBoard, [&](Result<Value> value) { error.emplace(value.error()); });
   executor_.advance(Duration{0});
   ASSERT_TRUE(error);
   EXPECT_EQ(error->message(), "connection refused");
@@ -57,7 +57,7 @@ TEST_F(LineTest, DoesNotAskAgainWhereItIsNotWanted) {
   executor_.advance(std::chrono::hours(1));
   EXPECT_EQ(host_.attempts, 1);
   std::optional<Code> code;
-  syncer_->describe(kBoard, [&](Result<Value> value) { code = value.error().code(); });
+  syncer_->calls().describe(kBoard, [&](Result<Value> value) { code = value.error().code(); });
   executor_.run();
   EXPECT_EQ(code, Code::kUnauthenticated);
 }
@@ -79,7 +79,8 @@ TEST_F(LineTest, WaitsForNoHostThatDoesNotWantIt) {
   storage::MemoryStorage disk(executor_);
   options_.storage = &disk;
   start();
-  syncer_->create(kBoard, Value::object(), {}, [](const auto& begun) { EXPECT_TRUE(begun.ok()); });
+  syncer_->copies().create(kBoard, Value::object(), {},
+                           [](const auto& begun) { EXPECT_TRUE(begun.ok()); });
   const auto hello = host_.take<bus::Hello>();
   ASSERT_TRUE(hello);
   host_.say(bus::Refused{
@@ -104,7 +105,7 @@ TEST_F(LineTest, NoticesAHostThatFellSilent) {
 
 TEST_F(LineTest, TakesASlowLineForNoDeadOne) {
   host_.welcome();
-  syncer_->subscribe(kBoard, [&](Result<Syncer::Object> object) {
+  syncer_->copies().subscribe(kBoard, [&](Result<Object> object) {
     ASSERT_TRUE(object.ok()) << object.error().message();
     board_.emplace(*object);
   });

@@ -14,7 +14,7 @@ class OfflineTest : public HypertiesTest {
  protected:
   static std::vector<std::string> reasons(const Hyperty& who) {
     std::vector<std::string> reasons;
-    for (const RejectedEdit& parked : who.syncer->rejected())
+    for (const RejectedEdit& parked : who.syncer->rejected_work().list())
       reasons.emplace_back(parked.why.reason());
     return reasons;
   }
@@ -65,14 +65,16 @@ class OldBackupTest : public OfflineTest {
   /// Alice is back, and lets everybody write.
   void open() {
     alice_ = hyperty(kAlice, {.storage = &alices_});
-    ASSERT_TRUE(done([&](auto d) { alice_->syncer->set_access(kBoard, "open", 0, d); }).ok());
+    ASSERT_TRUE(
+        done([&](auto d) { alice_->syncer->calls().set_access(kBoard, "open", 0, d); }).ok());
     executor_.advance(std::chrono::seconds(1));
   }
   void resume() {
-    const RejectedEdit parked = bob_->syncer->rejected().at(0);
-    EXPECT_TRUE(done([&](auto d) { bob_->syncer->resume(kBoard, parked.id, d); }).ok());
+    const RejectedEdit parked = bob_->syncer->rejected_work().list().at(0);
+    EXPECT_TRUE(
+        done([&](auto d) { bob_->syncer->rejected_work().resume(kBoard, parked.id, d); }).ok());
     executor_.advance(std::chrono::seconds(1));
-    EXPECT_TRUE(bob_->syncer->rejected().empty());
+    EXPECT_TRUE(bob_->syncer->rejected_work().list().empty());
   }
 
   const Value whole_ = Value::object({{"list", Value::array({"alice's"})}});
@@ -85,7 +87,7 @@ class OldBackupTest : public OfflineTest {
 };
 
 TEST_F(OldBackupTest, WhatOthersWroteIsParkedAsNobodysAndNotMadeAnewOnceItIsBack) {
-  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected_work().list();
   ASSERT_EQ(parked.size(), 1u);
   EXPECT_EQ(parked[0].why.reason(), "lost");
   ASSERT_EQ(parked[0].changes.size(), 1u);
@@ -102,7 +104,7 @@ TEST_F(OldBackupTest, WhatNobodyBringsBackIsMadeAnewWhereSomebodySaysSo) {
   const auto another = std::make_unique<storage::MemoryStorage>(executor_);
   bob_.reset();
   alice_ = hyperty(kAlice, {.storage = another.get()});
-  ASSERT_TRUE(done([&](auto d) { alice_->syncer->set_access(kBoard, "open", 0, d); }).ok());
+  ASSERT_TRUE(done([&](auto d) { alice_->syncer->calls().set_access(kBoard, "open", 0, d); }).ok());
   bob_ = hyperty(kBob, {.storage = &bobs_});
   copy_.emplace(subscribe(*bob_));
   executor_.advance(std::chrono::seconds(1));
@@ -118,10 +120,10 @@ TEST_F(OfflineTest, AsksForNoMoreThanTheHostTakesAtATime) {
   constexpr std::size_t kMany = 3 * host::tuning::kRequestsMax;
   std::size_t made = 0;
   for (std::size_t i = 0; i < kMany; ++i)
-    alice->syncer->create(std::string(kBoard) + std::to_string(i), Value::object(), {},
-                          [&](const Result<Syncer::Object>& object) {
-                            if (object.ok()) ++made;
-                          });
+    alice->syncer->copies().create(std::string(kBoard) + std::to_string(i), Value::object(), {},
+                                   [&](const Result<Object>& object) {
+                                     if (object.ok()) ++made;
+                                   });
   executor_.advance(std::chrono::seconds(1));
   EXPECT_EQ(made, kMany);
 }
@@ -129,7 +131,7 @@ TEST_F(OfflineTest, AsksForNoMoreThanTheHostTakesAtATime) {
 /// Two devices make an object at one URL, one of them without a line: the first is shared.
 class TwoDraftsTest : public OfflineTest {
  protected:
-  void meet(Syncer::Options options = {}, const char* access = "private") {
+  void meet(Options options = {}, const char* access = "private") {
     phone_ = hyperty(kAlice);
     create(*phone_, real_, {.access = access});
     line_.down = true;
@@ -152,11 +154,12 @@ class TwoDraftsTest : public OfflineTest {
 TEST_F(TwoDraftsTest, WhatIsAskedOfADraftDoesNotConcernTheOther) {
   meet();
   Syncer& laptop = *laptop_->syncer;
-  const Result<void> opened = done([&](auto d) { laptop.set_access(kBoard, "open", 0, d); });
+  const Result<void> opened =
+      done([&](auto d) { laptop.calls().set_access(kBoard, "open", 0, d); });
   EXPECT_EQ(opened.error().reason(), "exists");
-  EXPECT_FALSE(done([&](auto d) { laptop.invite(kBoard, kBob, d); }).ok());
-  EXPECT_TRUE(done([&](auto d) { laptop.remove(kBoard, d); }).ok());
-  EXPECT_TRUE(laptop.urls().empty());
+  EXPECT_FALSE(done([&](auto d) { laptop.calls().invite(kBoard, kBob, d); }).ok());
+  EXPECT_TRUE(done([&](auto d) { laptop.copies().remove(kBoard, d); }).ok());
+  EXPECT_TRUE(laptop.copies().urls().empty());
   EXPECT_EQ(subscribe(*laptop_).get(), real_);
   const auto bob = hyperty(kBob);
   EXPECT_FALSE(try_subscribe(*bob).ok());
@@ -174,7 +177,8 @@ TEST_F(OfflineTest, ARefusedValueIsAllThatIsParked) {
   const auto alice = hyperty(kAlice);
   const DataObject board = create(*alice, {{"n", 0}}, {.access = "open"});
   const auto set_access = [&](const char* access) {
-    ASSERT_TRUE(done([&](auto d) { alice->syncer->set_access(kBoard, access, 0, d); }).ok());
+    ASSERT_TRUE(
+        done([&](auto d) { alice->syncer->calls().set_access(kBoard, access, 0, d); }).ok());
   };
   // Whose value stands where both meet depends on the client ids. Nothing is lost of one that does
   // not.
@@ -216,7 +220,7 @@ TEST_F(OfflineTest, WhatAHubLostAndSomebodyMadeAnewIsParked) {
   alice = hyperty(kAlice, {.storage = &alices_});
   executor_.advance(std::chrono::minutes(1));
   EXPECT_EQ(subscribe(*alice).get(), Value::object({{"title", "new"}}));
-  const std::vector<RejectedEdit> parked = alice->syncer->rejected();
+  const std::vector<RejectedEdit> parked = alice->syncer->rejected_work().list();
   ASSERT_EQ(parked.size(), 1U);
   EXPECT_EQ(parked[0].why.reason(), "lost");
   ASSERT_EQ(parked[0].changes.size(), 1U);
@@ -238,10 +242,11 @@ TEST_F(OfflineTest, FlushSaysThatAHubDoesNotKnowAnObjectAndHowToShareItAnew) {
   EXPECT_TRUE(flushed.error().message().starts_with(kBoard)) << flushed.error().message();
   const Value all = Value::object({{"a", 1}, {"b", 2}});
   EXPECT_EQ(board.get(), all);
-  ASSERT_TRUE(done([&](auto d) { alice->syncer->unsubscribe(kBoard, d); }).ok());
+  ASSERT_TRUE(done([&](auto d) { alice->syncer->copies().unsubscribe(kBoard, d); }).ok());
   EXPECT_EQ(create(*alice, board.get()).get(), all);
   EXPECT_TRUE(flush().ok());
-  const Result<Value> there = ask<Value>([&](auto d) { alice->syncer->read(kBoard, {}, d); });
+  const Result<Value> there =
+      ask<Value>([&](auto d) { alice->syncer->calls().read(kBoard, {}, d); });
   EXPECT_EQ(there.ok() ? *there : Value(), all);
 }
 
@@ -258,17 +263,18 @@ TEST_P(LeavingOfflineTest, TheNextRunKnowsOfIt) {
   settle();
   bool left = false;
   bool saved = false;
-  alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { left = result.ok(); });
+  alice->syncer->copies().unsubscribe(kBoard,
+                                      [&](const Result<void>& result) { left = result.ok(); });
   executor_.run();
-  alice->syncer->save([&](const Result<void>& result) { saved = result.ok(); });
+  alice->syncer->copies().save([&](const Result<void>& result) { saved = result.ok(); });
   const bool& answered = GetParam() ? left : saved;
   for (int i = 0; i < 100 && !answered; ++i) executor_.advance(std::chrono::microseconds(100));
   ASSERT_TRUE(answered);
   alice.reset();
   line_.down = false;
   alice = hyperty(kAlice, {.storage = &alices_});
-  ASSERT_TRUE(done([&](auto d) { alice->syncer->when_ready(d); }).ok());
-  EXPECT_TRUE(alice->syncer->urls().empty());
+  ASSERT_TRUE(done([&](auto d) { alice->syncer->copies().when_ready(d); }).ok());
+  EXPECT_TRUE(alice->syncer->copies().urls().empty());
   EXPECT_EQ(reasons(*alice), std::vector<std::string>{"unsubscribed"});
 }
 INSTANTIATE_TEST_SUITE_P(Waiting, LeavingOfflineTest, ::testing::Bool());
@@ -291,13 +297,13 @@ TEST_P(RefusedMergeTest, WhatWasMadeHereWaitsForADecisionAgain) {
   executor_.advance(std::chrono::minutes(1));
   EXPECT_EQ(reasons(*merging), std::vector<std::string>{"exists"});
   EXPECT_EQ(subscribe(*merging).get(), mine);
-  ASSERT_TRUE(done([&](auto d) { merging->syncer->save(d); }).ok());
+  ASSERT_TRUE(done([&](auto d) { merging->syncer->copies().save(d); }).ok());
   merging.reset();
   const auto renaming = alice(Resolution::rename("comm://example.org/other"));
   executor_.advance(std::chrono::seconds(1));
-  EXPECT_TRUE(renaming->syncer->rejected().empty());
-  const Result<Value> there =
-      ask<Value>([&](auto d) { renaming->syncer->read("comm://example.org/other", {}, d); });
+  EXPECT_TRUE(renaming->syncer->rejected_work().list().empty());
+  const Result<Value> there = ask<Value>(
+      [&](auto d) { renaming->syncer->calls().read("comm://example.org/other", {}, d); });
   EXPECT_EQ(there.ok() ? *there : Value(), mine);
 }
 INSTANTIATE_TEST_SUITE_P(Rules, RefusedMergeTest, ::testing::Values("owner", "private"));

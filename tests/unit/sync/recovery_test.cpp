@@ -42,7 +42,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
 
   void begin(const Value& initial, const Value& schema = {}) {
     bob_.reset();
-    if (hers_) done([&](auto then) { alice_->syncer->remove(kBoard, then); }).or_throw();
+    if (hers_) done([&](auto then) { alice_->syncer->copies().remove(kBoard, then); }).or_throw();
     hers_.emplace(create(*alice_, initial, {.access = "open", .schema = schema}));
     file_ = std::make_unique<storage::MemoryStorage>(executor_);
     start_bob();
@@ -58,7 +58,9 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
         rules.push_back(Value::object(
             {{"effect", "deny"}, {"actions", action}, {"who", kBob}, {"path", each}}));
     access.set("rules", std::move(rules));
-    done([&](auto then) { alice_->syncer->set_access(kBoard, access, 0, then); }).or_throw();
+    done([&](auto then) {
+      alice_->syncer->calls().set_access(kBoard, access, 0, then);
+    }).or_throw();
   }
 
   void go_offline() {
@@ -116,7 +118,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
  private:
   void start_bob() {
     bob_.reset();
-    Syncer::Options options{.storage = GetParam() == Mode::kInMemory ? nullptr : file_.get()};
+    Options options{.storage = GetParam() == Mode::kInMemory ? nullptr : file_.get()};
     options.on_conflict = hook_;
     bob_ = hyperty(kBob, std::move(options), &cable_);
     his_.emplace(subscribe(*bob_));
@@ -173,9 +175,13 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
       if (const Value* const edit = step.find("edit")) make(*hers_, *edit);
       if (const Value* const rule = step.find("deny")) deny((*rule)[0], (*rule)[1]);
       if (const Value* const access = step.find("access"))
-        done([&](auto then) { alice_->syncer->set_access(kBoard, *access, 0, then); }).or_throw();
+        done([&](auto then) {
+          alice_->syncer->calls().set_access(kBoard, *access, 0, then);
+        }).or_throw();
       if (step.find("compact") != nullptr)
-        ask<Value>([&](auto then) { alice_->syncer->compact(kBoard, then); }).take_or_throw();
+        ask<Value>([&](auto then) {
+          alice_->syncer->calls().compact(kBoard, then);
+        }).take_or_throw();
       settle();
     }
     go_online();
@@ -217,9 +223,9 @@ TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
   (*hers_)["tags"].erase(1);
   go_online();
 
-  ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
-  const std::uint64_t id = bob_->syncer->rejected().front().id;
-  done([&](auto then) { bob_->syncer->resume(kBoard, id, then); }).or_throw();
+  ASSERT_EQ(bob_->syncer->rejected_work().list().size(), 1U);
+  const std::uint64_t id = bob_->syncer->rejected_work().list().front().id;
+  done([&](auto then) { bob_->syncer->rejected_work().resume(kBoard, id, then); }).or_throw();
   settle();
   EXPECT_EQ(hers_->get().to_json(), R"({"tags":["same","his"]})");
 }
@@ -256,9 +262,11 @@ TEST_P(RecoveryTest, AnUnsentEditIsResumedApartFromAnUnacknowledgedOne) {
     go_online();
 
     EXPECT_EQ(bob_->refused, (std::vector<std::string>{"maybe_overtaken", "moved_meanwhile"}));
-    for (const auto& edit : bob_->syncer->rejected())
+    for (const auto& edit : bob_->syncer->rejected_work().list())
       if (is_overtaken || edit.why.reason() == "moved_meanwhile")
-        done([&](auto then) { bob_->syncer->resume(kBoard, edit.id, then); }).or_throw();
+        done([&](auto then) {
+          bob_->syncer->rejected_work().resume(kBoard, edit.id, then);
+        }).or_throw();
     settle();
     EXPECT_EQ(hers_->at("/done/0/note").get(), "sent unsent");
   }
@@ -336,8 +344,9 @@ TEST_P(RecoveryTest, AMoveIsNotResumedIfItsRecordHasChanged) {
   hers_->at("/todo/0/title") = "Saw";
   settle();
 
-  const std::uint64_t id = bob_->syncer->rejected().front().id;
-  const Result<void> resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
+  const std::uint64_t id = bob_->syncer->rejected_work().list().front().id;
+  const Result<void> resumed =
+      done([&](auto then) { bob_->syncer->rejected_work().resume(kBoard, id, then); });
   settle();
 
   ASSERT_FALSE(resumed.ok());
@@ -371,9 +380,10 @@ TEST_P(RecoveryTest, AnOvertakenMoveIsNotResumed) {
       settle();
       const Value before = hers_->get();
 
-      ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
-      const std::uint64_t id = bob_->syncer->rejected().front().id;
-      const auto resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
+      ASSERT_EQ(bob_->syncer->rejected_work().list().size(), 1U);
+      const std::uint64_t id = bob_->syncer->rejected_work().list().front().id;
+      const auto resumed =
+          done([&](auto then) { bob_->syncer->rejected_work().resume(kBoard, id, then); });
       executor_.advance(std::chrono::seconds(1));
 
       EXPECT_EQ(resumed.ok() ? "" : resumed.error().reason(), "moved_meanwhile");
@@ -432,11 +442,12 @@ TEST_P(RecoveryTest, ResumingRestoresAllOfAnEdit) {
   const Value wanted = his_->get();
   deny("write", "/pot");
   go_online();
-  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected_work().list();
   ASSERT_EQ(parked.size(), GetParam() == Mode::kInMemory ? 0U : 1U);
   if (parked.empty()) return;
   const auto resume = [&] {
-    return done([&](auto then) { bob_->syncer->resume(kBoard, parked[0].id, then); });
+    return done(
+        [&](auto then) { bob_->syncer->rejected_work().resume(kBoard, parked[0].id, then); });
   };
 
   EXPECT_EQ(resume().error().code(), Code::kDenied);
@@ -468,8 +479,10 @@ TEST_P(RecoveryTest, ALaterAdditionToACounterLeavesOutTheRejectedAmount) {
   if (GetParam() == Mode::kInMemory) return;
 
   deny("write", "/other");
-  for (const RejectedEdit& parked : bob_->syncer->rejected())
-    done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).or_throw();
+  for (const RejectedEdit& parked : bob_->syncer->rejected_work().list())
+    done([&](auto then) {
+      bob_->syncer->rejected_work().resume(kBoard, parked.id, then);
+    }).or_throw();
   executor_.advance(std::chrono::seconds(1));
   EXPECT_EQ(wallet.value(), 47);
   EXPECT_EQ(Counter((*hers_)["pot"]).value(), 60);
@@ -566,7 +579,8 @@ TEST_P(RecoveryTest, ARejectionAfterASnapshotRestoresTheOverwrittenValues) {
   for (const bool is_denied : {false, true}) {
     const std::string large(tuning::kConfirmedTailBytes, 'x');
     for (int n = 0; n < 4; ++n) (*hers_)["large"] = large + std::to_string(n);
-    if (is_denied) alice_->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+    if (is_denied)
+      alice_->syncer->calls().set_access(kBoard, "owner", 0, [](const Result<void>&) {});
     (*his_)["wallet"] = is_denied ? 70 : 90;
     executor_.advance(std::chrono::seconds(1));
   }

@@ -27,17 +27,19 @@ class RightsTest : public HypertiesTest {
 
 // The room says `done` before `changed`: a write in the next line met the old rules, and threw.
 TEST_F(RightsTest, WhoHasTakenAnObjectOverWritesAtOnce) {
-  ASSERT_TRUE(done([&](auto then) { alice_->syncer->transfer(kBoard, kBob, {}, then); }).ok());
-  EXPECT_TRUE(writable_after(his_, [&](auto then) { bob_->syncer->take_over(kBoard, then); }));
+  ASSERT_TRUE(
+      done([&](auto then) { alice_->syncer->calls().transfer(kBoard, kBob, {}, then); }).ok());
+  EXPECT_TRUE(
+      writable_after(his_, [&](auto then) { bob_->syncer->calls().take_over(kBoard, then); }));
 }
 
 TEST_F(RightsTest, WhoHasSetRulesIsHeldToThemAtOnce) {
   const Value frozen = Value::parse(R"({"rules": [
       {"effect": "allow", "actions": ["read", "subscribe", "administer"], "who": ["*"]}]})");
   EXPECT_FALSE(writable_after(
-      hers_, [&](auto then) { alice_->syncer->set_access(kBoard, frozen, 0, then); }));
+      hers_, [&](auto then) { alice_->syncer->calls().set_access(kBoard, frozen, 0, then); }));
   EXPECT_TRUE(writable_after(
-      hers_, [&](auto then) { alice_->syncer->set_access(kBoard, "owner", 0, then); }));
+      hers_, [&](auto then) { alice_->syncer->calls().set_access(kBoard, "owner", 0, then); }));
 }
 
 }  // namespace

@@ -10,7 +10,7 @@ struct SchemaSyncTest : HypertiesTest {
     return Value::parse(R"({"type": "object", "maxProperties": 2,
         "properties": {"title": {"type": "string"}}, "required": ["title"]})");
   }
-  Result<Syncer::Object> create(Hyperty& who, const Value& initial, Value with) {
+  Result<Object> create(Hyperty& who, const Value& initial, Value with) {
     return try_create(who, initial, {.access = "open", .schema = std::move(with)});
   }
   template <typename Write>

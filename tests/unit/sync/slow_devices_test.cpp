@@ -65,7 +65,7 @@ TEST(SquashingOutbox, KeepsOverwrittenValuesForARejectionUpToALimit) {
 
 TEST_F(SlowLink, AnEventDoesNotOvertakeTheBatch) {
   fall_behind(true);
-  syncer_->send_event(kBoard, "arrived", {}, [](const Result<void>&) {});
+  syncer_->calls().send_event(kBoard, "arrived", {}, [](const Result<void>&) {});
   ASSERT_TRUE(accept_update());
   EXPECT_EQ(room_value(), board_->get());
   EXPECT_TRUE(host_.take<bus::Event>());

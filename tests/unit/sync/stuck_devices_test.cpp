@@ -35,24 +35,24 @@ class StuckDevicesTest : public HypertiesTest {
   }
   void open_offline() {
     go_offline();
-    ask<Syncer::Object>([&](auto then) {
-      bob_->syncer->open(kBoard, {{"title", ""}}, {}, then);
+    ask<Object>([&](auto then) {
+      bob_->syncer->copies().open(kBoard, {{"title", ""}}, {}, then);
     }).take_or_throw();
   }
   /// Each leaves its result in `results_`.
   void read() {
-    bob_->syncer->read(kBoard, {.pointer = "/title"}, [this](const Result<Value>& title) {
+    bob_->syncer->calls().read(kBoard, {.pointer = "/title"}, [this](const Result<Value>& title) {
       results_.push_back(title.ok() ? title->as<std::string>()
                                     : std::string(title.error().reason()));
     });
   }
   void edit(const char* title) {
-    bob_->syncer->edit(kBoard, {}, {{"set", "/title", title}}, [this](const auto& edited) {
+    bob_->syncer->calls().edit(kBoard, {}, {{"set", "/title", title}}, [this](const auto& edited) {
       results_.emplace_back(edited.ok() ? "edited" : edited.error().reason());
     });
   }
   void remove() {
-    bob_->syncer->remove(kBoard, [this](const Result<void>& removed) {
+    bob_->syncer->copies().remove(kBoard, [this](const Result<void>& removed) {
       results_.emplace_back(removed.ok() ? "removed" : removed.error().reason());
     });
     settle();

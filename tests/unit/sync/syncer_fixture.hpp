@@ -39,7 +39,7 @@ class SyncerTest : public ::testing::Test {
   /// Creates the board on a welcomed connection, on channel 1 at position 1.
   void create(const Value& initial = Value::object()) {
     host_.welcome();
-    syncer_->create(kBoard, initial, {}, [this](Result<Syncer::Object> object) {
+    syncer_->copies().create(kBoard, initial, {}, [this](Result<Object> object) {
       ASSERT_TRUE(object.ok()) << object.error().message();
       board_.emplace(*object);
     });
@@ -102,7 +102,7 @@ class SyncerTest : public ::testing::Test {
   test::CountingRandom random_;
   ScriptedHost host_{executor_};
   crdt::Doc room_{{.client = 77}};
-  Syncer::Options options_;
+  Options options_;
   std::vector<std::string> refused_;
   std::vector<std::string> invitations_;
   std::unique_ptr<Syncer> syncer_;

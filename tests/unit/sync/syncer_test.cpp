@@ -18,8 +18,8 @@ TEST_F(SyncerTest, SaysWhoItIsBeforeAnythingElse) {
 
 TEST_F(SyncerTest, RefusesAHubThatChecksNoMoves) {
   std::string reason;
-  syncer_->create(kBoard, Value::object(), {},
-                  [&](const Result<Syncer::Object>& made) { reason = made.error().reason(); });
+  syncer_->copies().create(kBoard, Value::object(), {},
+                           [&](const Result<Object>& made) { reason = made.error().reason(); });
   host_.say(bus::Welcome{.request = host_.take<bus::Hello>()->request});
   EXPECT_FALSE(syncer_->connected());
   EXPECT_EQ(reason, "version");
@@ -54,8 +54,8 @@ TEST_F(SyncerTest, AppliesWhatTheRoomRelaysAndKnowsWhoWroteIt) {
 TEST_F(SyncerTest, RepeatsACreateWhoseAnswerWasLostAndThenLooksWhatHappenedMeanwhile) {
   host_.welcome();
   std::optional<DataObject> board;
-  syncer_->create(kBoard, Value::object({{"a", 1}}), {},
-                  [&](Result<Syncer::Object> object) { board.emplace(*object); });
+  syncer_->copies().create(kBoard, Value::object({{"a", 1}}), {},
+                           [&](Result<Object> object) { board.emplace(*object); });
   const auto first = host_.take<bus::Create>();
   ASSERT_TRUE(first);
   ASSERT_TRUE(room_.apply_update_v1(first->state).ok());
@@ -332,7 +332,7 @@ TEST_F(SyncerTest, ADeletedObjectStaysReadable) {
   } catch (const Error& error) {
     EXPECT_EQ(error.code(), Code::kGone);
   }
-  EXPECT_TRUE(syncer_->urls().empty());
+  EXPECT_TRUE(syncer_->copies().urls().empty());
 }
 
 TEST_F(SyncerTest, DropsItsCopyWhenTheObjectWasMadeAnewMeanwhile) {
@@ -376,7 +376,7 @@ TEST_F(SyncerTest, CatchingUpWaitsForWhatOthersWrote) {
   create();
   change_in_room("a", 1);  // It is told late.
   bool caught_up = false;
-  syncer_->catch_up(kBoard, [&](const Result<void>& result) { caught_up = result.ok(); });
+  syncer_->copies().catch_up(kBoard, [&](const Result<void>& result) { caught_up = result.ok(); });
   executor_.run();
   EXPECT_FALSE(caught_up);
   const auto describe = host_.take<bus::Describe>();
@@ -397,7 +397,7 @@ TEST_F(SyncerTest, UnsubscribingWaitsForWhatWasWritten) {
   create();
   (*board_)["a"] = 1;
   bool done = false;
-  syncer_->unsubscribe(kBoard, [&](Result<void> result) { done = result.ok(); });
+  syncer_->copies().unsubscribe(kBoard, [&](Result<void> result) { done = result.ok(); });
   EXPECT_FALSE(host_.take<bus::Unsubscribe>());
   host_.say(bus::Ack{.channel = 1, .upto = 1, .seq = 2});
   const auto unsubscribe = host_.take<bus::Unsubscribe>();
@@ -413,9 +413,10 @@ TEST_F(SyncerTest, SubscribingDuringAnUnsubscribeKeepsTheCopy) {
   create();
   (*board_)["a"] = 1;
   bool has_left = false;
-  syncer_->unsubscribe(kBoard, [&](const Result<void>& result) { has_left = result.ok(); });
+  syncer_->copies().unsubscribe(kBoard,
+                                [&](const Result<void>& result) { has_left = result.ok(); });
   std::optional<DataObject> again;
-  syncer_->subscribe(kBoard, [&](Result<Syncer::Object> object) { again.emplace(*object); });
+  syncer_->copies().subscribe(kBoard, [&](Result<Object> object) { again.emplace(*object); });
   host_.say(bus::Ack{.channel = 1, .upto = 1, .seq = 2});
   ASSERT_TRUE(has_left && again);
   EXPECT_FALSE(host_.take<bus::Unsubscribe>());
@@ -427,7 +428,7 @@ TEST_F(SyncerTest, AnEndedCopyIsFreedThoughItsObserverHoldsIt) {
   create();
   const auto witness = std::make_shared<int>();
   const Handle observing = board_->observe([copy = *board_, witness](const Changes&) {});
-  syncer_->unsubscribe(kBoard, [](const Result<void>&) {});
+  syncer_->copies().unsubscribe(kBoard, [](const Result<void>&) {});
   executor_.run();
   EXPECT_EQ(witness.use_count(), 1);
   EXPECT_EQ(board_->owner(), kAlice);
@@ -439,12 +440,12 @@ TEST_F(SyncerTest, UnsubscribingTellsWhatIsLost) {
   (*board_)["a"] = 1;
   host_.hang_up();
   std::optional<Result<void>> done;
-  syncer_->unsubscribe(kBoard, [&](const Result<void>& result) { done = result; });
+  syncer_->copies().unsubscribe(kBoard, [&](const Result<void>& result) { done = result; });
   executor_.advance(tuning::kRequestTimeout);
   ASSERT_TRUE(done);
   ASSERT_FALSE(done->ok());
   EXPECT_EQ(done->error().code(), Code::kTimeout);
-  EXPECT_TRUE(syncer_->urls().empty());
+  EXPECT_TRUE(syncer_->copies().urls().empty());
 }
 
 TEST_F(SyncerTest, UnsubscribingEndsASubscriptionThatIsAskedForAnew) {
@@ -453,9 +454,9 @@ TEST_F(SyncerTest, UnsubscribingEndsASubscriptionThatIsAskedForAnew) {
   executor_.advance(tuning::kRetryFirst);
   const auto subscribe = host_.take<bus::Subscribe>();
   ASSERT_TRUE(subscribe);
-  syncer_->unsubscribe(kBoard, [](const Result<void>&) {});
+  syncer_->copies().unsubscribe(kBoard, [](const Result<void>&) {});
   executor_.run();
-  EXPECT_TRUE(syncer_->urls().empty());
+  EXPECT_TRUE(syncer_->copies().urls().empty());
   bus::Subscribed answer = subscribed(*subscribe, 1);
   answer.channel = 2;
   host_.say(answer);
@@ -466,15 +467,15 @@ TEST_F(SyncerTest, UnsubscribingEndsASubscriptionThatIsAskedForAnew) {
 
 TEST_F(SyncerTest, TwoWhoSubscribeGetOneCopy) {
   host_.welcome();
-  std::vector<Syncer::Object> objects;
-  const auto keep = [&](Result<Syncer::Object> object) { objects.push_back(*object); };
-  syncer_->subscribe(kBoard, keep);
-  syncer_->subscribe("comm://EXAMPLE.org/board", keep);
+  std::vector<Object> objects;
+  const auto keep = [&](Result<Object> object) { objects.push_back(*object); };
+  syncer_->copies().subscribe(kBoard, keep);
+  syncer_->copies().subscribe("comm://EXAMPLE.org/board", keep);
   const auto subscribe = host_.take<bus::Subscribe>();
   ASSERT_TRUE(subscribe);
   EXPECT_FALSE(host_.take<bus::Subscribe>());
   host_.say(subscribed(*subscribe, 1));
-  syncer_->subscribe(kBoard, keep);
+  syncer_->copies().subscribe(kBoard, keep);
   executor_.run();
   ASSERT_EQ(objects.size(), 3u);
   EXPECT_EQ(objects[0], objects[1]);

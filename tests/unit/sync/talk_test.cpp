@@ -29,7 +29,7 @@ struct TalkTest : HypertiesTest {
   }
   std::string subscribe(Hyperty& who) {
     std::string reason;
-    who.syncer->subscribe(kBoard, into<Syncer::Object>(reason));
+    who.syncer->copies().subscribe(kBoard, into<Object>(reason));
     settle();
     return reason;
   }
@@ -41,15 +41,16 @@ struct TalkTest : HypertiesTest {
 TEST_F(TalkTest, AnObjectChangesHandsWhileBothFollowIt) {
   const DataObject board = create("owner");
   std::optional<DataObject> copy;
-  bob_->syncer->subscribe(kBoard, [&](auto object) { copy.emplace(*object); });
+  bob_->syncer->copies().subscribe(kBoard, [&](auto object) { copy.emplace(*object); });
   settle();
   int heard = 0;
   const Handle watching = board.observe([&](const Changes&) { ++heard; });
   EXPECT_FALSE(copy->may_write());
-  EXPECT_EQ(done([&](auto d) { alice_->syncer->transfer(kBoard, bob_->identity, {}, d); }), "ok");
+  EXPECT_EQ(done([&](auto d) { alice_->syncer->calls().transfer(kBoard, bob_->identity, {}, d); }),
+            "ok");
   ASSERT_EQ(bob_->offers.size(), 1u);
   EXPECT_EQ(bob_->offers[0].from, alice_->identity);
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->take_over(kBoard, d); }), "ok");
+  EXPECT_EQ(done([&](auto d) { bob_->syncer->calls().take_over(kBoard, d); }), "ok");
   EXPECT_EQ(board.owner(), bob_->identity);
   EXPECT_FALSE(board.may_write());
   EXPECT_THROW(board["n"] = 2, Error);
@@ -61,26 +62,27 @@ TEST_F(TalkTest, AnObjectChangesHandsWhileBothFollowIt) {
 
 TEST_F(TalkTest, ADeclinedOfferIsToldWithItsReason) {
   create("owner");
-  done([&](auto d) { alice_->syncer->transfer(kBoard, bob_->identity, {}, d); });
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->decline(kBoard, bus::kOwnership, "no time", d); }),
-            "ok");
+  done([&](auto d) { alice_->syncer->calls().transfer(kBoard, bob_->identity, {}, d); });
+  EXPECT_EQ(
+      done([&](auto d) { bob_->syncer->calls().decline(kBoard, bus::kOwnership, "no time", d); }),
+      "ok");
   ASSERT_EQ(alice_->declined.size(), 1u);
   EXPECT_EQ(alice_->declined[0].reason, "no time");
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->take_over(kBoard, d); }), "denied");
+  EXPECT_EQ(done([&](auto d) { bob_->syncer->calls().take_over(kBoard, d); }), "denied");
 }
 
 TEST_F(TalkTest, ANoIsToldToWhoeverWasAwayUntilTheyTakeNote) {
   create("owner");
-  done([&](auto d) { alice_->syncer->transfer(kBoard, kBob, {}, d); });
+  done([&](auto d) { alice_->syncer->calls().transfer(kBoard, kBob, {}, d); });
   alice_.reset();
-  done([&](auto d) { bob_->syncer->decline(kBoard, bus::kOwnership, "no time", d); });
+  done([&](auto d) { bob_->syncer->calls().decline(kBoard, bus::kOwnership, "no time", d); });
   for (int connection = 0; connection < 2; ++connection) {
     alice_.reset();
     alice_ = hyperty(kAlice);
     ASSERT_EQ(alice_->declined.size(), 1u) << connection;
     EXPECT_EQ(alice_->declined[0].reason, "no time");
   }
-  alice_->syncer->heard(alice_->declined[0]);
+  alice_->syncer->calls().heard(alice_->declined[0]);
   settle();
   alice_.reset();
   alice_ = hyperty(kAlice);
@@ -90,7 +92,7 @@ TEST_F(TalkTest, ANoIsToldToWhoeverWasAwayUntilTheyTakeNote) {
 TEST_F(TalkTest, WhoeverIsKickedIsToldWhy) {
   create("open");
   EXPECT_EQ(subscribe(*bob_), "ok");
-  done([&](auto d) { alice_->syncer->kick(kBoard, bob_->identity, "be kind", d); });
+  done([&](auto d) { alice_->syncer->calls().kick(kBoard, bob_->identity, "be kind", d); });
   ASSERT_EQ(bob_->ended.size(), 1u);
   EXPECT_NE(bob_->ended[0].find("be kind"), std::string::npos) << bob_->ended[0];
   EXPECT_EQ(subscribe(*bob_), "kicked");
@@ -101,7 +103,7 @@ TEST_F(TalkTest, AMethodIsAnsweredOnceNowOrLaterOrNever) {
   std::string answer;
   const auto execute = [&] {
     answer.clear();
-    bob_->syncer->execute(kBoard, "add", Value::array({1, 2}), into<Value>(answer));
+    bob_->syncer->calls().execute(kBoard, "add", Value::array({1, 2}), into<Value>(answer));
     settle();
   };
   execute();
@@ -147,7 +149,8 @@ TEST_F(TalkTest, TheOwnerLetsSomebodyIn) {
 
 TEST_F(TalkTest, EventsGoToEverybodyElse) {
   create("owner");
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->send_event(kBoard, "rang", 1, d); }), "unsubscribed");
+  EXPECT_EQ(done([&](auto d) { bob_->syncer->calls().send_event(kBoard, "rang", 1, d); }),
+            "unsubscribed");
   subscribe(*bob_);
   std::vector<bus::Event> heard;
   const auto listen = [&](Hyperty& who) {
@@ -156,7 +159,7 @@ TEST_F(TalkTest, EventsGoToEverybodyElse) {
   };
   const Handle alice_listens = listen(*alice_);
   const Handle bob_listens = listen(*bob_);
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->send_event(kBoard, "rang", 1, d); }), "ok");
+  EXPECT_EQ(done([&](auto d) { bob_->syncer->calls().send_event(kBoard, "rang", 1, d); }), "ok");
   ASSERT_EQ(heard.size(), 1u);
   EXPECT_EQ(heard[0].name, "rang");
   EXPECT_EQ(heard[0].by, bob_->identity);
@@ -185,11 +188,11 @@ TEST_F(TalkTest, WhatIsHandledAndShownIsSaidAgainOnTheNextChannel) {
   const Handle handling = alice_->syncer->talk(kBoard).handle(
       "execute:n", [](const bus::Asked&, const Talk::Reply& reply) { reply(Value(1)); });
   subscribe(*bob_);
-  EXPECT_EQ(done([&](auto d) { alice_->syncer->unsubscribe(kBoard, d); }), "ok");
+  EXPECT_EQ(done([&](auto d) { alice_->syncer->copies().unsubscribe(kBoard, d); }), "ok");
   EXPECT_TRUE(bob_->syncer->talk(kBoard).presence().states().empty());
   EXPECT_EQ(subscribe(*alice_), "ok");
   std::string answer;
-  bob_->syncer->execute(kBoard, "n", {}, into<Value>(answer));
+  bob_->syncer->calls().execute(kBoard, "n", {}, into<Value>(answer));
   settle();
   EXPECT_EQ(answer, "ok");
   EXPECT_EQ(bob_->syncer->talk(kBoard).presence().states().size(), 1u);
@@ -202,7 +205,7 @@ TEST_F(TalkTest, WhatNobodyUsesEndsWithTheCopy) {
   const auto visit = [&] {
     EXPECT_EQ(subscribe(*bob_), "ok");
     EXPECT_GT(executor_.timers(), timers) << "bob sees alice";
-    EXPECT_EQ(done([&](auto d) { bob_->syncer->unsubscribe(kBoard, d); }), "ok");
+    EXPECT_EQ(done([&](auto d) { bob_->syncer->copies().unsubscribe(kBoard, d); }), "ok");
   };
   visit();
   EXPECT_EQ(executor_.timers(), timers);
@@ -245,14 +248,14 @@ TEST_F(TalkTest, AllOfItGoesWithAnObjectThatGetsAnotherUrl) {
   line_.down = false;
   executor_.advance(std::chrono::minutes(2));
   ASSERT_EQ(hers.url(), kOther);
-  ASSERT_TRUE(ask<Syncer::Object>([&](auto d) { bob_->syncer->subscribe(kOther, d); }).ok());
-  EXPECT_EQ(done([&](auto d) { bob_->syncer->send_event(kOther, "rang", 1, d); }), "ok");
+  ASSERT_TRUE(ask<Object>([&](auto d) { bob_->syncer->copies().subscribe(kOther, d); }).ok());
+  EXPECT_EQ(done([&](auto d) { bob_->syncer->calls().send_event(kOther, "rang", 1, d); }), "ok");
   EXPECT_EQ(heard, (std::vector<std::string>{"comm://example.org/board rang",
                                              "comm://example.org/other rang"}));
   EXPECT_EQ(bob_->syncer->talk(kOther).presence().states().size(), 1u);
   const auto execute = [&](const std::string& url, const std::string& method) {
     std::string answer;
-    bob_->syncer->execute(url, method, {}, into<Value>(answer));
+    bob_->syncer->calls().execute(url, method, {}, into<Value>(answer));
     settle();
     return answer;
   };

@@ -28,14 +28,14 @@ class TentativeTest : public HypertiesTest, public ::testing::WithParamInterface
     settle();
     if (GetParam() == Delay::kRestarted) start_bob();
     if (GetParam() == Delay::kCompacted)
-      ask<Value>([&](auto then) { alice->syncer->compact(kBoard, then); }).take_or_throw();
+      ask<Value>([&](auto then) { alice->syncer->calls().compact(kBoard, then); }).take_or_throw();
     line_.down = false;
     executor_.advance(std::chrono::minutes(1));
 
     EXPECT_EQ(his_->get(), hers.get());
     EXPECT_EQ(bob_->refused, std::vector<std::string>());
     EXPECT_EQ(alice->refused, std::vector<std::string>());
-    EXPECT_TRUE(bob_->syncer->rejected().empty());
+    EXPECT_TRUE(bob_->syncer->rejected_work().list().empty());
     return hers.get();
   }
 
@@ -201,8 +201,9 @@ TEST_F(AssignUnderRules, AValueIsReplacedWhereOnlyThatIsAllowed) {
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["a","b"])");
 
   const bus::EditOp set{"set", "/tags", Value::array({"c"})};
-  EXPECT_TRUE(
-      ask<bus::Edited>([&](auto then) { bob->syncer->edit(kBoard, {}, {set}, then); }).ok());
+  EXPECT_TRUE(ask<bus::Edited>([&](auto then) {
+                bob->syncer->calls().edit(kBoard, {}, {set}, then);
+              }).ok());
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["c"])");
 }
 

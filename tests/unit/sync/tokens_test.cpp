@@ -203,7 +203,7 @@ TEST_F(TokensTest, WhatNoGrantCoversDoesNotExist) {
 /// Alice's grant for the board comes and goes with her tokens.
 class LostGrantTest : public TokensTest {
  protected:
-  void start(Syncer::Options options) {
+  void start(Options options) {
     options.link.url = "loopback:";
     options.link.identity = kAlice;
     options.link.new_token = [this](const TokenAnswer& answer) {
@@ -220,7 +220,8 @@ class LostGrantTest : public TokensTest {
   void start_with_file() { start({.storage = &file_, .load_on_demand = true}); }
   DataObject open() {
     std::optional<DataObject> board;
-    syncer_->open(kBoard, {{"x", 0}}, {}, [&](Result<Syncer::Object> one) { board.emplace(*one); });
+    syncer_->copies().open(kBoard, {{"x", 0}}, {},
+                           [&](Result<Object> one) { board.emplace(*one); });
     executor_.advance(seconds(1));
     return board.value();
   }
@@ -236,9 +237,9 @@ class LostGrantTest : public TokensTest {
     return reason;
   }
   bool may_sign_out() {
-    syncer_->prepare_sign_out(seconds(5), [](const Result<void>&) {});
+    syncer_->sign_out().prepare(seconds(5), [](const Result<void>&) {});
     executor_.advance(seconds(1));
-    return syncer_->take_losses().require_none().ok();
+    return syncer_->sign_out().take_losses().require_none().ok();
   }
 
   bool has_grant_ = true;
@@ -271,7 +272,7 @@ TEST_F(LostGrantTest, EditsWaitForTheGrantAndBlockASignOut) {
   start_with_file();
   EXPECT_FALSE(may_sign_out());
   set_grant(true);
-  EXPECT_TRUE(syncer_->unacknowledged().empty() && syncer_->rejected().empty());
+  EXPECT_TRUE(syncer_->unacknowledged().empty() && syncer_->rejected_work().list().empty());
   EXPECT_TRUE(open().may_write());
   start({});
   EXPECT_EQ(open()["x"], 1);
@@ -472,8 +473,8 @@ TEST_F(TokensTest, WhoeverWaitsHearsThatTheTokenIsGoodNoMore) {
   verifier_.known.clear();
   executor_.advance(seconds(90));
   std::optional<Code> code;
-  syncer.subscribe(kBoard,
-                   [&](const Result<Syncer::Object>& object) { code = object.error().code(); });
+  syncer.copies().subscribe(kBoard,
+                            [&](const Result<Object>& object) { code = object.error().code(); });
   executor_.advance(seconds(1));
   EXPECT_EQ(code, Code::kUnauthenticated);
 }
@@ -491,7 +492,7 @@ TEST_F(TokensTest, WhoActsAsTheOwnerByAGrantWritesWhatTheOwnerMay) {
       {.link = {
            .url = "loopback:", .identity = kBob, .token = token(kBob, {{"**", Role::kOwner}})}});
   std::optional<DataObject> board;
-  bob.subscribe(kBoard, [&](const Result<Syncer::Object>& object) { board.emplace(*object); });
+  bob.copies().subscribe(kBoard, [&](const Result<Object>& object) { board.emplace(*object); });
   executor_.advance(seconds(1));
   EXPECT_NO_THROW(board.value()["title"] = "Plan");
   EXPECT_THROW(board.value()["other"] = 1, Error);

@@ -45,6 +45,13 @@ TEST_F(TrueResults, FlushesThatWaitTogetherFailOnceForARejectionThatNothingHas) 
   EXPECT_EQ(reason([&] { close_syncer(syncer); }), "none");
 }
 
+TEST_F(TrueResults, ASignOutFailsOnceForARejectionThatNothingHas) {
+  Syncer syncer(bob());
+  write_too_late(syncer);
+  EXPECT_EQ(reason([&] { syncer.sign_out(); }), "rejected_edits");
+  EXPECT_EQ(reason([&] { syncer.sign_out(); }), "none");
+}
+
 TEST_F(TrueResults, AFlushThatWasGivenUpLeavesTheRejectionToTheNext) {
   Syncer syncer(bob());
   write_too_late(syncer);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/url_text.hpp"
 #include "transport/http_parser.hpp"
 
 namespace syncline::transport {
