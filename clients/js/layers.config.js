@@ -49,6 +49,12 @@ const rules = [
     to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
   },
   {
+    // The parts of a syncer are made one after another.
+    name: "cycle-of-types-in-client",
+    from: { path: inside(["client"]) },
+    to: { circular: true },
+  },
+  {
     name: "file-outside-the-layers",
     from: {},
     to: { pathNot: [inside(LAYERS), `^src/(${entryPoints.join("|")})[.]ts$`] },

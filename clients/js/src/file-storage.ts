@@ -1,7 +1,7 @@
 // @syncline/client/file-storage: the Storage for Node.
 import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { SynclineError } from "./base/error.js";
+import { malformed } from "./base/error.js";
 import { LogFile } from "./storage/log_file.js";
 import { lockProcess } from "./storage/process_lock.js";
 import { QueuedStorage } from "./storage/queued_storage.js";
@@ -16,11 +16,7 @@ const storages = new Map<string, Storage>();
  */
 export function fileStorage(path: string): Storage {
   if (typeof path !== "string" || path === "") {
-    throw new SynclineError(
-      400,
-      "malformed",
-      `invalid storage path "${String(path)}": expected a file name`,
-    );
+    throw malformed(`invalid storage path "${String(path)}": expected a file name`);
   }
   mkdirSync(dirname(path), { recursive: true });
   const canonical = existsSync(path)

@@ -57,7 +57,8 @@ import type { InputOptions, StringKey } from "./input/binding.js";
 import type { TextElement } from "./input/field.js";
 import type { WatchListOptions } from "./query/list_request.js";
 import type { SyncStatus } from "./client/sync_status.js";
-import type { Syncer, SyncerOptions } from "./client/syncer.js";
+import type { Syncer } from "./client/syncer.js";
+import type { SyncerOptions } from "./client/syncer_options.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
 

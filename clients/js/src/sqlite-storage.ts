@@ -1,5 +1,5 @@
 // @syncline/client/sqlite-storage: the Storage for React Native. docs/internals/formats.md has its table.
-import { SynclineError } from "./base/error.js";
+import { malformed } from "./base/error.js";
 import { QueuedStorage } from "./storage/queued_storage.js";
 import type { RecordChange, Storage } from "./storage/storage.js";
 
@@ -56,9 +56,7 @@ function queryOf(database: SqliteDatabase): Query {
     return async (sql, parameters) => (await given.getAllAsync(sql, parameters)) as Row[];
   if (typeof given.execute === "function")
     return async (sql, parameters) => (await given.execute(sql, parameters)).rows as Row[];
-  throw new SynclineError(
-    400,
-    "malformed",
+  throw malformed(
     "invalid database: expected one from expo-sqlite's openDatabaseSync() or op-sqlite's open(); await a promise first",
   );
 }

@@ -2,7 +2,7 @@
 import type { WebSocketLike } from "./protocol/connection.js";
 import { memoryStorage } from "./storage/memory.js";
 import { Syncer } from "./client/syncer.js";
-import type { SyncerOptions } from "./client/syncer.js";
+import type { SyncerOptions } from "./client/syncer_options.js";
 
 export type OfflineOptions = Omit<SyncerOptions, "url" | "WebSocket">;
 

@@ -1,5 +1,5 @@
 // Typed events. A listener that throws is reported as uncaught and disturbs nobody else.
-import { SynclineError, undisturbed } from "./error.js";
+import { malformed, undisturbed } from "./error.js";
 
 export class Emitter<Events extends { [name: string]: unknown }> {
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
@@ -11,7 +11,7 @@ export class Emitter<Events extends { [name: string]: unknown }> {
   on<N extends keyof Events>(name: N, listener: (event: Events[N]) => void): () => void {
     const known = this.names && Object.keys(this.names);
     if (known && !known.includes(name as string))
-      throw new SynclineError(400, "malformed", `unknown event "${String(name)}": expected one of ${known.join(", ")}`);
+      throw malformed(`unknown event "${String(name)}": expected one of ${known.join(", ")}`);
     let set = this.listeners.get(name);
     if (!set) this.listeners.set(name, (set = new Set()));
     set.add(listener as (event: never) => void);

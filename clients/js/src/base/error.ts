@@ -22,14 +22,18 @@ export function errorFrom({ code, reason, message, rule }: { code: number; reaso
   return new SynclineError(code, reason, message, rule);
 }
 
+export function malformed(message: string): SynclineError {
+  return new SynclineError(400, "malformed", message);
+}
+
 /** Throws 400 where `rest`, what is left of a function's options, holds any: a misspelt one would go unheard. */
 export function refuseUnknown(rest: object): void {
   const [name] = Object.keys(rest);
-  if (name !== undefined) throw new SynclineError(400, "malformed", `unknown option "${name}"`);
+  if (name !== undefined) throw malformed(`unknown option "${name}"`);
 }
 
 export function invalidOption(name: string, expected: string): SynclineError {
-  return new SynclineError(400, "malformed", `invalid option "${name}": expected ${expected}`);
+  return malformed(`invalid option "${name}": expected ${expected}`);
 }
 
 /** Throws 400 unless the option `name` is an integer from 0 to 2^53 - 1. */
@@ -60,7 +64,7 @@ export function logError(error: unknown): void {
 
 /** @internal */
 export function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
-  return new SynclineError(400, "malformed", `cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
+  return malformed(`cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
 }
 
 export function closedError(): SynclineError {

@@ -1,5 +1,5 @@
 // Waits for the work that a component leaves behind when it unmounts.
-import { SynclineError } from "../base/error.js";
+import { malformed } from "../base/error.js";
 import type { DataObject } from "../client/data_object.js";
 import type { Syncer } from "../client/syncer.js";
 
@@ -12,9 +12,7 @@ const LOOK_EVERY = 100;
 /** Returns the value of the option `gracePeriod`, or throws 400. */
 export function gracePeriodOf(given: unknown = GRACE_PERIOD): number {
   if (typeof given === "number" && given >= 0 && given <= GRACE_PERIOD_MAX) return given;
-  throw new SynclineError(
-    400,
-    "malformed",
+  throw malformed(
     `invalid option "gracePeriod": expected 0 to ${GRACE_PERIOD_MAX} milliseconds, got ${String(given)}`,
   );
 }

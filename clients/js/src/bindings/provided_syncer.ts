@@ -2,7 +2,7 @@
 import { logError } from "../base/error.js";
 import type { DataObject } from "../client/data_object.js";
 import { Syncer } from "../client/syncer.js";
-import type { SyncerOptions } from "../client/syncer.js";
+import type { SyncerOptions } from "../client/syncer_options.js";
 import { afterGrace, isInUse } from "./grace.js";
 import { Lease } from "./leases.js";
 import type { Source } from "./sources.js";

@@ -5,7 +5,7 @@ import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import { isPeerUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
-import { SynclineError, undisturbed } from "../base/error.js";
+import { malformed, SynclineError, undisturbed } from "../base/error.js";
 import type { Json, Message } from "../protocol/codec.js";
 import type { FileReference, Files, FileUrlOptions, StoredFile, UploadOptions } from "../protocol/files.js";
 import type { MayWrite } from "../protocol/metadata.js";
@@ -37,7 +37,6 @@ import type { AttachmentOwner } from "../replica/attachment.js";
 import { Replica } from "../replica/replica.js";
 import type { Wire } from "../replica/wire.js";
 import type { Attachments, AttachOptions, DownloadOptions } from "./offline/attachments.js";
-import type { OfflineWork } from "./offline/offline_work.js";
 import { ValueUpdates } from "./value_updates.js";
 import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 
@@ -84,7 +83,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     doc: Y.Doc,
     journal: Journal | null,
     owner: AttachmentOwner,
-    private readonly work: OfflineWork,
+    /** @internal */
+    readonly attachments: Attachments,
   ) {
     super({ changed: 1, rejected: 1, rebuilt: 1, pending: 1, synced: 1, access: 1, event: 1, waiting: 1, deleted: 1, ended: 1 });
     this.reporting = wire.trace !== null;
@@ -220,7 +220,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     const origin = options?.undo === false ? WITHOUT_UNDO : null;
     const outer = openTransaction(this.document);
     if (origin && outer && outer.origin !== origin)
-      throw new SynclineError(400, "malformed", "a transaction is undone as a whole: pass { undo: false } to the outermost transact()");
+      throw malformed("a transaction is undone as a whole: pass { undo: false } to the outermost transact()");
     this.updates.seal();
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
     const alone = unfinishedTransactions(this.document).length === 0;
@@ -255,17 +255,17 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    * as an unsent edit. If the hub rejects it, it becomes a rejected edit. Errors: 400, 403; 500 if the storage is full.
    */
   attach(data: Blob | ArrayBuffer | ArrayBufferView, options: AttachOptions = {}): Promise<FileReference> {
-    return this.work.attachments.attach(this, data as Blob | BufferSource, options);
+    return this.attachments.attach(this, data as Blob | BufferSource, options);
   }
 
   /** Fetches a file by its reference or ID, unless the device has it. Errors: 403; 404 "no_file"; 503 "offline". */
   download(file: Pick<FileReference, "file"> | string, options: DownloadOptions = {}): Promise<Blob> {
-    return this.work.attachments.download(this, file, options);
+    return this.attachments.download(this, file, options);
   }
 
   /** Deletes the bytes that the option `keep` has stored. The hub's file stays. */
   forgetFile(file: Pick<FileReference, "file"> | string): Promise<void> {
-    return this.work.attachments.forget(this, file);
+    return this.attachments.forget(this, file);
   }
 
   /**
@@ -274,7 +274,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    * Errors: as `download`; 400 "no_link_secret" from a cluster.
    */
   async fileUrl(file: Pick<FileReference, "file"> | string, options: FileUrlOptions = {}): Promise<string> {
-    return (await this.work.attachments.link(this, file, options)).url;
+    return (await this.attachments.link(this, file, options)).url;
   }
 
   /** @internal */
@@ -282,14 +282,9 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files;
   }
 
-  /** @internal */
-  get attachments(): Attachments {
-    return this.work.attachments;
-  }
-
   /** Deletes a file, even if the object or its history refers to it. It cancels an unsent one, also offline. Errors: as `download`. */
   deleteFile(file: Pick<FileReference, "file"> | string): Promise<void> {
-    return this.work.attachments.delete(this, file);
+    return this.attachments.delete(this, file);
   }
 
   /** All files of the object. Needs the right `administer`. */
@@ -299,7 +294,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /** Resolves when the hub has acknowledged or rejected every local change and attached file so far. Rejects if the copy ends, waits for its owner, or has edits and no grant; also once for a rejection that neither a listener nor a storage has. */
   flush(): Promise<void> {
-    const { requests } = this.work;
+    const { requests } = this.attachments;
     return this.wire.unheard.after(Promise.all([this.flushEdits(), requests.has(this.url) && requests.flush(this.url)]), this.url);
   }
 

@@ -1,7 +1,7 @@
 // Brings the hub up to date with each of a user's copies, before a sign-out deletes them.
 import type { SynclineError } from "../base/error.js";
 import { after, isTransient } from "../protocol/requests.js";
-import type { Session } from "./subscription.js";
+import type { Session } from "./session.js";
 
 /** The copies that are uploaded at a time. Each closed one is in memory meanwhile. */
 const COPIES_MAX = 8;

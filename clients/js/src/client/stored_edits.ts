@@ -5,14 +5,22 @@ import type { UnsentIndex } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
 import type { Wire } from "../replica/wire.js";
 import { uploadAll } from "./final_upload.js";
-import type { Session, Subscription } from "./subscription.js";
-import type { Subscriptions } from "./subscriptions.js";
+import type { StoredRequests } from "./offline/stored_requests.js";
+import type { Session } from "./session.js";
+import type { Subscription } from "./subscription.js";
 
 /** Milliseconds after which a connected tab sends another tab's edit. That tab has closed, or lost its connection. */
 const ORPHAN_AGE = 3000;
 
 /** Returns the open copy of a URL, if the caller leaves that copy's own queue to it. */
 type Owners = (url: string) => Subscription | undefined;
+
+/** @shortKeys */
+interface Lender {
+  readonly requests: StoredRequests;
+  get: Owners;
+  borrow(url: string, work: (copy: Subscription) => Promise<void>): Promise<void>;
+}
 
 export class StoredEdits {
   /** The objects whose edits the hub has last turned away without rejecting them. */
@@ -23,7 +31,7 @@ export class StoredEdits {
   private readonly open: Owners = (url) => this.copies.get(url);
 
   constructor(
-    private readonly copies: Pick<Subscriptions, "get" | "borrow" | "requests">,
+    private readonly copies: Lender,
     private readonly session: Session,
     private readonly hub: Wire["hub"],
     private readonly index: UnsentIndex,

@@ -1,9 +1,6 @@
 // The life of one local copy: opening it from the hub or the storage, and closing it.
 import { SynclineError } from "../base/error.js";
-import type { WeakList } from "../base/weak_list.js";
-import type { ConnectionState } from "../protocol/connection.js";
 import { atMost } from "../protocol/requests.js";
-import type { Requests } from "../protocol/requests.js";
 import type { Only } from "../protocol/selection.js";
 import { openRoomError } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
@@ -12,23 +9,8 @@ import type { AttachmentOwner } from "../replica/attachment.js";
 import { PendingDeletion } from "../replica/pending_deletion.js";
 import type { DataObject } from "./data_object.js";
 import type { StoredRequests } from "./offline/stored_requests.js";
+import type { Session } from "./session.js";
 import { Tabs } from "./tabs.js";
-
-/** The objects, lists and bindings that hold a user's data, even after they were closed. A wipe empties them. */
-export type Shown = WeakList<{ wiped(): void }>;
-
-/** What a subscription needs from its syncer. */
-export interface Session {
-  readonly requests: Requests;
-  readonly shown: Shown;
-  state(): ConnectionState;
-  /** Resolves when the hub cannot be reached, or when `until` settles. */
-  offline(until: Promise<unknown>): Promise<void>;
-  /** Resolves when the current connection attempt has ended or is late. */
-  attempted(): Promise<ConnectionState>;
-  /** Resolves when the storage has every change so far. */
-  save(): Promise<void>;
-}
 
 /** @shortKeys */
 export interface Intent {

@@ -16,11 +16,12 @@ import { lacksGrant } from "../replica/grant.js";
 import { PendingDeletion } from "../replica/pending_deletion.js";
 import type { Wire } from "../replica/wire.js";
 import { DataObject } from "./data_object.js";
-import type { OfflineWork } from "./offline/offline_work.js";
+import type { Attachments } from "./offline/attachments.js";
 import type { StoredRequests } from "./offline/stored_requests.js";
+import type { Session } from "./session.js";
 import { StoredEdits } from "./stored_edits.js";
 import { Subscription } from "./subscription.js";
-import type { Intent, Session } from "./subscription.js";
+import type { Intent } from "./subscription.js";
 import { StatusWatch } from "./sync_status.js";
 import type { SyncStatus } from "./sync_status.js";
 
@@ -39,11 +40,11 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     private readonly session: Session,
     private readonly wire: Wire,
     private readonly store: Store | null,
-    private readonly work: OfflineWork,
+    private readonly attachments: Attachments,
     statusChanged: (status: SyncStatus | null) => void,
   ) {
     super();
-    this.requests = work.requests;
+    this.requests = attachments.requests;
     this.requests.on("changed", (url) => wire.touch(url));
     if (store) store.unsent.onChange = (url) => wire.touch(url);
     this.status = new StatusWatch(
@@ -55,6 +56,8 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       },
       statusChanged,
     );
+    wire.rejected.onChange = () => this.status.touch();
+    wire.onTouch.push((url, change) => change ?? this.status.touch(url));
     this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);
   }
 
@@ -231,7 +234,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** Ends the copy of `url` at once, and deletes everything that is stored for it. */
   async forget(url: string): Promise<void> {
     const object = this.end(url, new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
-    for (const request of this.requests.of(url)) this.work.attachments.cancel(request);
+    for (const request of this.requests.of(url)) this.attachments.cancel(request);
     for (const edit of this.wire.rejected.list(url)) this.wire.rejected.discard(edit);
     // This keeps a running compaction from writing the base again.
     object?.replica.journal?.clear();
@@ -320,7 +323,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   }
 
   private isDenied(url: string): Promise<boolean> {
-    return this.session.requests.send({ type: "describe", url }, { repeatable: true }).then(
+    return this.session.requests.describe(url, { repeatable: true }).then(
       () => false,
       (error: SynclineError) => (isTransient(error) ? Promise.reject(error) : error.code === 403),
     );
@@ -330,7 +333,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     const { store, wire } = this;
     const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
     const subscription = new Subscription(this.session, intent, this.requests, (owner) => {
-      const object = new DataObject(wire, url, doc, journal, owner, this.work);
+      const object = new DataObject(wire, url, doc, journal, owner, this.attachments);
       this.forgetAtEnd(url, object);
       return object;
     });

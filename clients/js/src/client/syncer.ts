@@ -1,27 +1,49 @@
 // A client of one hub: the public API for objects and requests.
 import * as Y from "yjs";
 import { applyPatch } from "../rejected/resume/apply.js";
-import { identityUrl, objectUrl } from "../base/address.js";
+import { objectUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
-import { checkInteger, closedError, errorFrom, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
-import type { Trace } from "../base/trace.js";
-import { WeakList } from "../base/weak_list.js";
+import {
+  closedError,
+  errorFrom,
+  invalidOption,
+  logError,
+  malformed,
+  refuseUnknown,
+  SynclineError,
+} from "../base/error.js";
 import { COMPACT } from "../protocol/codec.js";
-import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "../protocol/codec.js";
+import type {
+  EditOp,
+  Entry,
+  Json,
+  JsonInput,
+  Message,
+  MessageName,
+  MessageOf,
+  UnknownMessage,
+} from "../protocol/codec.js";
 import { Connection } from "../protocol/connection.js";
-import type { ConnectionState, WebSocketConstructor } from "../protocol/connection.js";
+import type { ConnectionState } from "../protocol/connection.js";
 import type { Description } from "../protocol/description.js";
 import { Files } from "../protocol/files.js";
 import type { ObjectMembers } from "../protocol/members.js";
 import { placeOf } from "../protocol/place.js";
 import type { ReadOptions } from "../protocol/place.js";
-import { after, atMost, Requests } from "../protocol/requests.js";
-import type { Request, RequestOptions } from "../protocol/requests.js";
+import { atMost, expect } from "../protocol/requests.js";
+import type { Request, RequestOptions, Requests } from "../protocol/requests.js";
 import { ANONYMOUS } from "../protocol/rules.js";
 import { selectionOf } from "../protocol/selection.js";
 import { sendable } from "../protocol/sendable.js";
 import { versionArgument, versionFrom, versionListFrom } from "../protocol/versions.js";
-import type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
+import type {
+  RevertOptions,
+  RevertResult,
+  Version,
+  VersionId,
+  VersionList,
+  VersionQuery,
+} from "../protocol/versions.js";
 import { creationOf, initialState } from "../document/creation.js";
 import type { CreateOptions, Initial } from "../document/creation.js";
 import { duplicateOf } from "../document/duplicates.js";
@@ -32,63 +54,43 @@ import type { SyncerRejection } from "../rejected/events.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
 import { UnheardRejections } from "../rejected/unheard.js";
-import { deleteParts } from "../storage/file_bytes.js";
+import { deleteParts, memoryParts } from "../storage/file_bytes.js";
 import { requireNoLoss, requireNoneDropped } from "../storage/losses.js";
 import type { Losses } from "../storage/losses.js";
-import type { RecordChange, Storage } from "../storage/storage.js";
-import { StorageFailure, Store } from "../storage/store.js";
+import type { RecordChange } from "../storage/storage.js";
+import type { Store } from "../storage/store.js";
 import { StoredLists } from "../storage/stored_lists.js";
 import { holdsUnsent } from "../storage/unsent_index.js";
-import { UserStorage } from "../storage/users.js";
-import type { Login } from "../storage/users.js";
-import { Watchdog } from "../storage/watchdog.js";
 import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
-import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
+import type {
+  ConditionalEditResult,
+  EditPromise,
+  EditResult,
+  PlainEditOp,
+} from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
 import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
-import { withoutFixedOptions } from "./fixed_options.js";
-import type { FixedOptions } from "./fixed_options.js";
 import { uploadAll } from "./final_upload.js";
 import { CachedCopies } from "./lists/cached_copies.js";
 import type { ListResult, LiveList } from "./lists/live_list.js";
 import { LiveLists } from "./lists/live_lists.js";
 import { LocalCopies } from "./lists/local_copies.js";
-import { CONNECT_WAIT, endpoint, loginOf } from "./login.js";
+import { Attachments } from "./offline/attachments.js";
 import { OfflineWork } from "./offline/offline_work.js";
+import { StoredRequests } from "./offline/stored_requests.js";
 import type { WatchListOptions } from "../query/list_request.js";
 import { changeSchema } from "./schema_change.js";
 import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
-import type { Session, Shown } from "./subscription.js";
+import { Session } from "./session.js";
+import type { Shown } from "./session.js";
 import { Subscriptions } from "./subscriptions.js";
 import { StoredWork } from "./stored_work.js";
 import type { SyncStatus } from "./sync_status.js";
-
-export interface SyncerOptions extends FixedOptions {
-  /** This client's identity, `hyperty://DOMAIN/NAME`. It may be left out if the token names it. */
-  identity?: string;
-  /** The hub: `ws://HOST:PORT`, or the whole URL of its `/sync` endpoint. */
-  url: string;
-  /** A token, or a function that is called for each connection and before the current token expires. */
-  token?: string | (() => string | Promise<string>);
-  /** Keeps objects and unsent edits across restarts: `indexedDbStorage()` or `fileStorage()`. */
-  storage?: Storage;
-  /** Earlier values of `url` for the same hub. What the storage has for them is used for `url`, also offline. */
-  formerUrls?: readonly string[];
-  /** The WebSocket class. Node before 22 has none; pass that of the package `ws`. */
-  WebSocket?: WebSocketConstructor;
-  /** Milliseconds until a request fails with 408, including the time to connect. 30 s by default; may be Infinity. */
-  timeout?: number;
-  /** If false, a written object with the member "$type" is data, and never names a stored kind. */
-  typedForms?: boolean;
-  /** Reordering a plain list throws 400 "strict_lists": use an `OrderedList` or a `Tree`. False allows it, at the risk of the edits that others make meanwhile. */
-  strictLists?: boolean;
-  /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
-  appVersion?: number;
-  /** Receives every step of every change, for charts and debugging. */
-  trace?: (step: Trace) => void;
-}
+import { settingsOf } from "./syncer_options.js";
+import type { Settings, SyncerOptions } from "./syncer_options.js";
+import { UserData } from "./user_data.js";
 
 /** The options of `Syncer.open`. All but `only` apply only if the call creates the object. */
 export interface OpenOptions<T extends object = Content> extends CreateOptions {
@@ -140,10 +142,16 @@ export type SyncerEvents = {
 // commonjs/format.cts reads this, so that `require` does not load a second client.
 Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
 
-const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
 const REPEATABLE: RequestOptions = { repeatable: true };
 /** The requests that may go on as another user. */
-const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_query"];
+const READS: MessageName[] = [
+  "subscribe",
+  "partial_subscribe",
+  "read",
+  "describe",
+  "list",
+  "watch_query",
+];
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
 /** Milliseconds: a little longer than a hub caches a denial of its authorization backend. */
@@ -158,29 +166,27 @@ const CLOSE_WAIT = 2000;
  */
 export class Syncer extends Emitter<SyncerEvents> {
   private readonly link: Connection;
+  private readonly session: Session;
   /** @internal */
   readonly requests: Requests;
-  private readonly userStorage: UserStorage | null;
-  private readonly watchdog: Watchdog;
+  /** @internal */
+  readonly shown: Shown;
+  private readonly userData: UserData;
   private readonly store: Store | null;
   private readonly wire: Wire;
+  private readonly attachments: Attachments;
   /** @internal */
   readonly subscriptions: Subscriptions;
-  /** @internal */
-  readonly shown: Shown = new WeakList();
-  private readonly lists: LiveLists;
   private readonly localCopies: LocalCopies;
+  private readonly lists: LiveLists;
   private readonly work: OfflineWork;
   private readonly storedWork: StoredWork;
   /** Whether `close` has ended an object whose edits the hub lacked. */
   private hasLeftEdits = false;
-  private identityNow: string;
   /** The identity of the last connection, unless that was anonymous. */
   private lastUser = "";
   /** Whether the hub has rejected the last attempt for good, so that no request from before this attempt is waiting. */
   private wasRefused = false;
-  /** Why the last connection or attempt has ended. Null while connected. */
-  private failure: SynclineError | null = null;
   /** Repeats the retry of `reconnect`, which a cached denial may have answered. */
   private secondRetry: ReturnType<typeof setTimeout> | undefined;
 
@@ -189,50 +195,69 @@ export class Syncer extends Emitter<SyncerEvents> {
    * as in server rendering, the state is "refused" and each request fails with 400.
    */
   constructor(options: SyncerOptions) {
-    super({ state: 1, invitation: 1, offer: 1, declined: 1, storageError: 1, throttled: 1, syncStatus: 1, rejected: 1 });
-    const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = true, ...rest } = others;
-    refuseUnknown(withoutFixedOptions(rest));
-    for (const [name, value] of Object.entries({ strictLists, typedForms })) if (typeof value !== "boolean") throw invalidOption(name, "a boolean");
-    if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
-    checkInteger("appVersion", appVersion);
-    const formerHubs = formerUrls.map(endpoint);
-    const hub = endpoint(url);
-    this.identityNow = identity && identityUrl(identity);
-    this.link = new Connection(
-      { url: hub, identity: this.identityNow, token, appVersion, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
-      {
-        state: (state, error) => this.stateChanged(state, error),
-        welcome: (welcome) => this.welcomed(welcome),
-        message: (message) => this.received(message),
-        renewed: () => this.requests.connected(),
-        hasUnrepeatable: () => this.requests.hasUnrepeatable,
-      },
+    super({
+      state: 1,
+      invitation: 1,
+      offer: 1,
+      declined: 1,
+      storageError: 1,
+      throttled: 1,
+      syncStatus: 1,
+      rejected: 1,
+    });
+    const settings = settingsOf(options);
+
+    // Each part gets only earlier ones.
+    this.link = new Connection(settings, {
+      state: (state, error) => this.stateChanged(state, error),
+      welcome: (welcome) => this.welcomed(welcome),
+      message: (message) => this.received(message),
+      renewed: () => this.requests.connected(),
+      hasUnrepeatable: () => this.requests.hasUnrepeatable,
+    });
+    const session = (this.session = new Session(this.link, settings.identity, settings.timeout));
+    const requests = (this.requests = session.requests);
+    this.shown = session.shown;
+    this.userData = new UserData(
+      session,
+      settings,
+      (error) => this.emit("storageError", error) || logError(error),
     );
-    const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
-    this.requests = new Requests(this.link, timeout, { kicked: (url) => this.subscriptions.kicked(url), ahead: (url, deletes) => creations.ahead(url, deletes) });
-    this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked: () => this.storedWork.unblocked() });
-    const session: Session = {
-      requests: this.requests,
-      shown: this.shown,
-      state: () => this.state,
-      offline: (until) => this.offline(until),
-      attempted: () => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state),
-      save: () => this.save(),
-    };
-    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token, session);
-    this.store = this.userStorage && new Store(this.userStorage, this.watchdog, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
-    const { store } = this;
-    this.wire = this.makeWire(trace, { typedForms, strictLists });
-    const localCopies = (this.localCopies = new LocalCopies(() => this.subscriptions, store, this.wire));
-    this.work = new OfflineWork(session, this.wire, store, { openCopies: () => this.subscriptions, localCopies, findEntry: (url) => this.lists.find(url) });
-    this.subscriptions = new Subscriptions(session, this.wire, store, this.work, (status) => this.emit("syncStatus", status));
+    const store = (this.store = this.userData.store);
+    const storedRequests = new StoredRequests(store, store ?? memoryParts());
+    const wire = (this.wire = this.makeWire(settings, storedRequests));
+    const files = (this.attachments = new Attachments(storedRequests, store, wire));
+    const copies = new Subscriptions(session, wire, store, files, (status) =>
+      this.emit("syncStatus", status),
+    );
+    this.subscriptions = copies;
+    const creations = new Creations(copies, store?.unsent);
+    const localCopies = (this.localCopies = new LocalCopies(copies, store, wire));
     const storedLists = store && new StoredLists(store);
-    const cachedCopies = store && new CachedCopies(store, storedLists!, this.subscriptions, localCopies, this.requests);
-    this.lists = new LiveLists(session, (message) => this.link.send(message), { localCopies, storedLists, cachedCopies });
-    const creations: Creations = new Creations(this.subscriptions, store?.unsent);
-    store?.watch((records) => [this.subscriptions, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)));
-    this.storedWork = new StoredWork(store, this.subscriptions, localCopies.notes);
+    const cachedCopies =
+      store && new CachedCopies(store, storedLists!, copies, localCopies, requests);
+    this.lists = new LiveLists(session, { localCopies, storedLists, cachedCopies }, () =>
+      this.save(),
+    );
+    this.work = new OfflineWork(session, wire, store, files, copies, localCopies, this.lists);
+    this.storedWork = new StoredWork(store, copies, localCopies.notes);
+
+    // The earlier parts tell the later ones.
+    requests.handlers = {
+      kicked: (url) => copies.kicked(url),
+      ahead: (url, deletes) => creations.ahead(url, deletes),
+    };
+    this.userData.on("cleared", () => copies.storageCleared());
+    this.userData.on("hidden", () =>
+      copies.objects.forEach(({ replica }) => replica.journal?.pageHidden()),
+    );
+    this.userData.on("signedIn", () => this.storedWork.search());
+    this.userData.on("unblocked", () => this.storedWork.unblocked());
+    this.userData.on("wiped", () => this.wipedElsewhere());
+    store?.watch((records) =>
+      [copies, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)),
+    );
+
     this.storedWork.search();
     void localCopies.start();
     this.link.open();
@@ -240,7 +265,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** This client's identity, as the hub confirmed it. */
   get identity(): string {
-    return this.identityNow;
+    return this.session.identity;
   }
   get state(): ConnectionState {
     return this.link.state;
@@ -253,7 +278,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.subscriptions.status.current;
   }
 
-  override on<N extends keyof SyncerEvents>(name: N, listener: (event: SyncerEvents[N]) => void): () => void {
+  override on<N extends keyof SyncerEvents>(
+    name: N,
+    listener: (event: SyncerEvents[N]) => void,
+  ): () => void {
     if (name === "syncStatus") this.subscriptions.status.start();
     return super.on(name, listener);
   }
@@ -270,32 +298,65 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.link.reconnect();
     this.retry();
     clearTimeout(this.secondRetry);
-    if (this.state === "connected") this.secondRetry = setTimeout(() => this.retry(), CACHED_DENIAL);
+    if (this.state === "connected")
+      this.secondRetry = setTimeout(() => this.retry(), CACHED_DENIAL);
   }
 
   /**
    * Opens an object, and creates it with `initial` if it does not exist. If several clients race, the
    * initial content appears once. With a storage this works offline. Errors: 400, 403, 408, 422.
    */
-  async open<T extends object = Content>(url: string, options: OpenOptions<T> = {}): Promise<DataObject<T>> {
+  async open<T extends object = Content>(
+    url: string,
+    options: OpenOptions<T> = {},
+  ): Promise<DataObject<T>> {
     url = objectUrl(url);
     const { initial = {}, only = null, ...settings } = options;
-    const creation = creationOf(withTypedForms(this.wire.typedForms, () => initialState(url, initial)), settings, true);
-    return (await this.subscriptions.open(url, { creation, patient: false, only: selectionOf(only) })) as DataObject<T>;
+    const creation = creationOf(
+      withTypedForms(this.wire.typedForms, () => initialState(url, initial)),
+      settings,
+      true,
+    );
+    return (await this.subscriptions.open(url, {
+      creation,
+      patient: false,
+      only: selectionOf(only),
+    })) as DataObject<T>;
   }
 
   /**
    * Creates an object that this identity owns. `initial` is its content, or a Y.Doc. The document of an open object
    * or of an editor is copied, and any other is adopted. With a storage this works offline. Errors: 409 (it exists), 400, 403, 408, 422 (it violates its schema).
    */
-  async create<T extends object = Content>(url: string, initial?: Initial<T> | Y.Doc, options: CreateOptions = {}): Promise<DataObject<T>> {
+  async create<T extends object = Content>(
+    url: string,
+    initial?: Initial<T> | Y.Doc,
+    options: CreateOptions = {},
+  ): Promise<DataObject<T>> {
     url = objectUrl(url);
-    const doc = !(initial instanceof Y.Doc) ? firstDocument() : this.subscriptions.isInUse(initial) ? duplicateOf(initial) : initial;
-    if (initial !== undefined && !(initial instanceof Y.Doc)) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
+    const doc = !(initial instanceof Y.Doc)
+      ? firstDocument()
+      : this.subscriptions.isInUse(initial)
+        ? duplicateOf(initial)
+        : initial;
+    if (initial !== undefined && !(initial instanceof Y.Doc))
+      doc.transact(() =>
+        withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)),
+      );
     const creation = creationOf(stateOf(doc), options, false);
     this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });
-    this.wire.trace?.({ from: "syncer", to: "bus", message: "post shared object", url, by: this.identity });
-    return (await this.subscriptions.open(url, { creation, patient: false, only: null }, doc)) as DataObject<T>;
+    this.wire.trace?.({
+      from: "syncer",
+      to: "bus",
+      message: "post shared object",
+      url,
+      by: this.identity,
+    });
+    return (await this.subscriptions.open(
+      url,
+      { creation, patient: false, only: null },
+      doc,
+    )) as DataObject<T>;
   }
 
   /**
@@ -304,10 +365,17 @@ export class Syncer extends Emitter<SyncerEvents> {
    * a timeout. Each call of `subscribe` or `open` sets the paths of the one copy, and waits for their
    * content unless the hub is out of reach. Errors: 400, 404, 403, 408, 410; 409 if the object is open with another `doc`, or `doc` belongs to another object.
    */
-  async subscribe<T extends object = Content>(url: string, { doc, only = null, ...rest }: SubscribeOptions = {}): Promise<DataObject<T>> {
+  async subscribe<T extends object = Content>(
+    url: string,
+    { doc, only = null, ...rest }: SubscribeOptions = {},
+  ): Promise<DataObject<T>> {
     url = objectUrl(url);
     refuseUnknown(rest);
-    return (await this.subscriptions.open(url, { creation: null, patient: doc !== undefined, only: selectionOf(only) }, doc)) as DataObject<T>;
+    return (await this.subscriptions.open(
+      url,
+      { creation: null, patient: doc !== undefined, only: selectionOf(only) },
+      doc,
+    )) as DataObject<T>;
   }
 
   /**
@@ -350,27 +418,35 @@ export class Syncer extends Emitter<SyncerEvents> {
     const { rejected } = this.wire;
     const copy = this.subscriptions.get(url);
     const isOpen = copy && !copy.isBorrowed && !copy.closing;
-    const needsCopy = isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id);
+    const needsCopy = isOpen
+      ? !copy.object.replica.lineage.confirmed
+      : rejected.list(url).some((each) => each.id === id);
     if (needsCopy && !rejected.isRequest(edit)) {
       await this.subscriptions.reopen(url);
       // The stored copy may be stale.
-      if (this.state === "connected") await Promise.race([this.subscriptions.get(url)?.object.flushEdits(), this.once("state")]);
+      if (this.state === "connected")
+        await Promise.race([this.subscriptions.get(url)?.object.flushEdits(), this.once("state")]);
     }
     return rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(url)?.object;
-      if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${url} is not open, so the edit cannot be reapplied`);
+      if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation)
+        throw new SynclineError(
+          404,
+          "not_found",
+          `${url} is not open, so the edit cannot be reapplied`,
+        );
       object.transact(() => applyPatch(patch, object.doc));
     });
   }
 
   /** The bytes of a rejected edit of the kind "file", also if its object is gone. Errors: 400, 410. */
   rejectedFile(edit: RejectedEdit): Promise<Blob> {
-    return this.work.attachments.rejectedBlob(edit);
+    return this.attachments.rejectedBlob(edit);
   }
 
   /** The same as a `blob:` URL, or in React Native a `data:` URL. */
   rejectedFileUrl(edit: RejectedEdit): Promise<string> {
-    return this.work.attachments.rejectedUrl(edit);
+    return this.attachments.rejectedUrl(edit);
   }
 
   /** Drops a rejected edit, also from the storage, with the bytes of its file. */
@@ -391,15 +467,19 @@ export class Syncer extends Emitter<SyncerEvents> {
    * event `rebuilt`. Needs `administer`. Errors: 403, 404.
    */
   async compact(url: string): Promise<CompactResult> {
-    const answer = expect(await this.requests.send({ type: "compact", url, mode: COMPACT.now }), "value");
-    const sizes = answer.value as { bytes_before: number; bytes_after: number };
+    const answer = await this.requests.value({ type: "compact", url, mode: COMPACT.now });
+    const sizes = answer as { bytes_before: number; bytes_after: number };
     return { bytesBefore: sizes.bytes_before, bytesAfter: sizes.bytes_after };
   }
 
   /** Lets the hub compact the object by itself, or stops that. Errors: as `compact`. */
   async setAutoCompact(url: string, enabled: boolean): Promise<void> {
-    if (typeof enabled !== "boolean") throw new SynclineError(400, "malformed", `invalid argument "enabled": expected true or false, got ${String(enabled)}`);
-    await this.requests.send({ type: "compact", url, mode: enabled ? COMPACT.autoOn : COMPACT.autoOff }, REPEATABLE);
+    if (typeof enabled !== "boolean")
+      throw malformed(`invalid argument "enabled": expected true or false, got ${String(enabled)}`);
+    await this.requests.send(
+      { type: "compact", url, mode: enabled ? COMPACT.autoOn : COMPACT.autoOff },
+      REPEATABLE,
+    );
   }
 
   /**
@@ -408,15 +488,31 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
     refuseUnknown(rest);
-    await this.changeRights({ type: "set_access", url, access: sendable(access, "the access rules"), if_epoch: ifEpoch });
+    await this.changeRights({
+      type: "set_access",
+      url,
+      access: sendable(access, "the access rules"),
+      if_epoch: ifEpoch,
+    });
   }
 
   /**
    * Replaces the schema, or removes it with null, and applies `operations` in the same step. Needs `administer`.
    * Errors: 422 if the content would not fit; 409 "epoch"; those of `edit`.
    */
-  async setSchema(url: string, schema: JsonInput, options: SetSchemaOptions = {}): Promise<SetSchemaResult> {
-    return changeSchema(this.requests, this.wire, this.subscriptions.get(objectUrl(url))?.object, url, schema, options);
+  async setSchema(
+    url: string,
+    schema: JsonInput,
+    options: SetSchemaOptions = {},
+  ): Promise<SetSchemaResult> {
+    return changeSchema(
+      this.requests,
+      this.wire,
+      this.subscriptions.get(objectUrl(url))?.object,
+      url,
+      schema,
+      options,
+    );
   }
 
   /** Lets an identity read a private object, and tells it. */
@@ -443,11 +539,13 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Asks the hub whether this identity may do `action`, such as "write", at `path`. False without the right to read. Errors: 400, 404. */
   async can(url: string, action: string, path = ""): Promise<boolean> {
     // The hub would answer for all actions.
-    if (!action) throw new SynclineError(400, "malformed", 'missing argument "action"');
-    return this.requests.send({ type: "inspect", url, op: "check", arguments: { action, path } }, REPEATABLE).then(
-      (answer) => (expect(answer, "value").value as { decisions: [{ allow: boolean }] }).decisions[0].allow,
-      (error: SynclineError) => error.code !== 403 && Promise.reject(error),
-    );
+    if (!action) throw malformed('missing argument "action"');
+    return this.requests
+      .value({ type: "inspect", url, op: "check", arguments: { action, path } }, REPEATABLE)
+      .then(
+        (answer) => (answer as { decisions: [{ allow: boolean }] }).decisions[0].allow,
+        (error: SynclineError) => error.code !== 403 && Promise.reject(error),
+      );
   }
 
   /** Ends an identity's subscriptions and keeps it out until it is invited again. */
@@ -466,7 +564,14 @@ export class Syncer extends Emitter<SyncerEvents> {
     { atOnce = false, leave = false, ifEpoch = 0, ...rest } = {},
   ): Promise<void> {
     refuseUnknown(rest);
-    await this.changeRights({ type: "transfer", url, to, at_once: atOnce, leave, if_epoch: ifEpoch });
+    await this.changeRights({
+      type: "transfer",
+      url,
+      to,
+      at_once: atOnce,
+      leave,
+      if_epoch: ifEpoch,
+    });
   }
 
   /** Accepts the ownership that was offered. Errors: 403 where nothing is offered (any more). */
@@ -483,8 +588,9 @@ export class Syncer extends Emitter<SyncerEvents> {
   async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
     let sent = sendable(parameters, `the parameters of ${method}`);
     // Without it, a peer of 0.7 admits a removed key again.
-    if (url === "peer://local/commands" && method === "recover") sent = { ...(sent as object), strict: true };
-    return expect(await this.requests.send({ type: "execute", url, method, parameters: sent }), "value").value;
+    if (url === "peer://local/commands" && method === "recover")
+      sent = { ...(sent as object), strict: true };
+    return this.requests.value({ type: "execute", url, method, parameters: sent });
   }
 
   /** Sends an event to the other subscribers of an object that is open here. It is not stored. Errors: 400 (a cycle), 503. */
@@ -492,23 +598,31 @@ export class Syncer extends Emitter<SyncerEvents> {
     const sent = sendable(value, `the event ${name}`);
     url = objectUrl(url);
     const object = this.subscriptions.get(url)?.object;
-    if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
+    if (object?.replica.compacted)
+      await atMost(this.requests.timeout, this.session.offline(object.once("rebuilt")));
     const channel = object?.channel ?? 0;
-    if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
+    if (channel === 0)
+      throw new SynclineError(
+        503,
+        "unsubscribed",
+        `cannot send an event: ${url} is not subscribed or the hub is not connected`,
+      );
     await this.requests.send({ type: "event", channel, name, value: sent, by: "" });
   }
 
   /** The JSON value at a pointer ("" is the whole tree), without subscribing. */
   async read(url: string, pointer = "", options: ReadOptions = {}): Promise<Json> {
-    const answer = await this.requests.send({ type: "read", url, ...placeOf(options), pointer }, REPEATABLE);
-    return expect(answer, "value").value;
+    return this.requests.value({ type: "read", url, ...placeOf(options), pointer }, REPEATABLE);
   }
 
   /**
    * One page of the object's versions. This and the following calls need the right `history` or `administer`,
    * and see the changes that the hub has: flush() local ones first. Errors: 403, 409 (`no_history`).
    */
-  async history(url: string, { after, before, limit, named, ...rest }: VersionQuery = {}): Promise<VersionList> {
+  async history(
+    url: string,
+    { after, before, limit, named, ...rest }: VersionQuery = {},
+  ): Promise<VersionList> {
     refuseUnknown(rest);
     return versionListFrom(await this.askHistory(url, "list", { after, before, limit, named }));
   }
@@ -527,14 +641,23 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** Restores the content of a version as a new change by this identity. Errors: as `readAt`, and those of a write; 400 or 404 for a path of `only`. */
-  async revert(url: string, at: VersionId, { only, ...rest }: RevertOptions = {}): Promise<RevertResult> {
+  async revert(
+    url: string,
+    at: VersionId,
+    { only, ...rest }: RevertOptions = {},
+  ): Promise<RevertResult> {
     refuseUnknown(rest);
-    return (await this.askHistory(url, "revert", { at: versionArgument(at), only: only as Json })) as unknown as RevertResult;
+    return (await this.askHistory(url, "revert", {
+      at: versionArgument(at),
+      only: only as Json,
+    })) as unknown as RevertResult;
   }
 
   /** Names a version, which exempts it from retention. Needs the right to write too. Errors: as `readAt`; 409 (`name_taken`). */
   async nameVersion(url: string, at: VersionId, name: string): Promise<Version> {
-    return versionFrom(await this.askHistory(url, "name", { at: versionArgument(at), name: name ?? "" }));
+    return versionFrom(
+      await this.askHistory(url, "name", { at: versionArgument(at), name: name ?? "" }),
+    );
   }
 
   /** Removes the name of a version, if it has one. Errors: as `readAt`. */
@@ -544,7 +667,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Facts about an object: owner, access, sequence, subscribers, sizes, roots. */
   async describe(url: string): Promise<Description> {
-    return expect(await this.requests.send({ type: "describe", url }, REPEATABLE), "value").value as Description;
+    return this.requests.describe(url, REPEATABLE);
   }
 
   /** The objects this identity may read, in order of URL: all after `after`, or the first `limit` of them. */
@@ -554,7 +677,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     while (entries.length < limit) {
       const page = Math.min(limit - entries.length, LIST_PAGE);
       const from = entries.at(-1)?.url ?? after;
-      const answer = await this.requests.send({ type: "list", glob, after: from, limit: page }, REPEATABLE);
+      const answer = await this.requests.send(
+        { type: "list", glob, after: from, limit: page },
+        REPEATABLE,
+      );
       const more = expect(answer, "entries").entries;
       entries.push(...more);
       if (more.length < page) break;
@@ -568,14 +694,20 @@ export class Syncer extends Emitter<SyncerEvents> {
    * With a storage, it resolves at once to the page that this query had last. The list shows this user's own work.
    * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
    */
-  async watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
+  async watchList<T extends object = Content>(
+    glob = "**",
+    options: WatchListOptions = {},
+  ): Promise<LiveList<T>> {
     const list = await this.lists.open(glob, options);
     this.shown.add(list);
     return list as LiveList<T>;
   }
 
   /** As `watchList`, but it resolves to the page once, and needs a connection. */
-  readList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<ListResult<T>> {
+  readList<T extends object = Content>(
+    glob = "**",
+    options: WatchListOptions = {},
+  ): Promise<ListResult<T>> {
     return this.lists.read(glob, options) as Promise<ListResult<T>>;
   }
 
@@ -585,10 +717,25 @@ export class Syncer extends Emitter<SyncerEvents> {
    * Its result also passes for a `Promise<void>`.
    */
   edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
-  edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
-  async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
+  edit<Void = unknown>(
+    url: string,
+    ops: EditOp[],
+    options?: ReadOptions,
+  ): EditPromise<ConditionalEditResult & Void>;
+  async edit(
+    url: string,
+    ops: EditOp[],
+    options: ReadOptions = {},
+  ): Promise<EditResult | ConditionalEditResult> {
     const check = this.wire.strictLists ? checkStrictLists : undefined;
-    const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms, check);
+    const { results, warnings, seq } = await sendEdit(
+      this.requests,
+      url,
+      placeOf(options),
+      ops,
+      this.wire.typedForms,
+      check,
+    );
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
     if (!isConditional(ops)) return { warnings };
     if (mayWrite(ops)) await this.subscriptions.get(objectUrl(url))?.object.valueUpdates.reach(seq);
@@ -617,7 +764,8 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Resolves when a reload would find the open objects with every local change so far. Errors: 500, 400 without a storage. */
   async save(): Promise<void> {
-    if (!this.store) throw new SynclineError(400, "malformed", 'save() needs the option "storage"; flush() waits for the hub');
+    if (!this.store)
+      throw malformed('save() needs the option "storage"; flush() waits for the hub');
     for (const object of this.subscriptions.objects) object.seal();
     await this.store.verify();
   }
@@ -629,7 +777,8 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async close(): Promise<void> {
     const { store, subscriptions } = this;
-    if (this.state === "connected" && subscriptions.unsent.length > 0) await this.offline(atMost(CLOSE_WAIT, subscriptions.drained()));
+    if (this.state === "connected" && subscriptions.unsent.length > 0)
+      await this.session.offline(atMost(CLOSE_WAIT, subscriptions.drained()));
     if (this.state === "closed") return void (await this.end());
     const unsent = subscriptions.unsentInMemory;
     const unwritten = await this.end();
@@ -648,12 +797,15 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.storedWork.close();
     this.lists.close();
     this.localCopies.close();
-    this.work.requests.close();
-    this.work.attachments.revokeLinks();
+    this.attachments.requests.close();
+    this.attachments.revokeLinks();
     this.wire.files.disconnected(error);
     this.requests.failAll(error);
     this.link.close();
-    return Promise.allSettled([this.storedWork.searched, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close() ?? []);
+    return Promise.allSettled([
+      this.storedWork.searched,
+      ...objects.map(({ replica }) => replica.journal?.close()),
+    ]).then(() => this.store?.close() ?? []);
   }
 
   /**
@@ -662,19 +814,30 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async signOut({ timeout = 5000, ...rest }: SignOutOptions = {}): Promise<void> {
     refuseUnknown(rest);
-    if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
-    await this.watchdog.awaitOtherTabs(timeout);
+    if (typeof timeout !== "number" || !(timeout >= 0))
+      throw invalidOption("timeout", "a number of milliseconds");
+    await this.userData.watchdog.awaitOtherTabs(timeout);
     await this.storedWork.searchedAgain();
     const uploads = this.state === "closed" ? new Map() : await this.subscriptions.uploads();
     if (uploads.size > 0) this.link.open();
-    const { unanswered, cause } = await uploadAll(uploads, (until) => this.offline(until), timeout);
+    const { unanswered, cause } = await uploadAll(
+      uploads,
+      (until) => this.session.offline(until),
+      timeout,
+    );
     // Offline, a copy counts as saved unless the hub is known to lack a part of it.
     const inDoubt = this.state === "connected" ? unanswered : [];
-    const stored = await this.storedLosses(timeout);
+    // A closed syncer leaves its storage closed.
+    const stored =
+      this.state === "closed" ? { unsent: [], rejected: [] } : await this.userData.losses(timeout);
     // The syncer closes in this turn, so no write comes between.
     requireNoLoss(
-      { ...stored, unsent: [...this.subscriptions.unsent, ...stored.unsent, ...inDoubt], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
-      cause ?? this.failure,
+      {
+        ...stored,
+        unsent: [...this.subscriptions.unsent, ...stored.unsent, ...inDoubt],
+        rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)],
+      },
+      cause ?? this.session.failure,
     );
     await this.closeAndWipe(requireNoLoss);
   }
@@ -684,39 +847,22 @@ export class Syncer extends Emitter<SyncerEvents> {
    * That user's other syncers on the storage close too, and all their objects and lists become empty. Errors: 409, 500.
    */
   async wipe(): Promise<void> {
-    await this.watchdog.required(async () => this.userStorage?.identified());
+    await this.userData.watchdog.required(async () => this.userData.part?.identified());
     await this.closeAndWipe();
   }
 
   /** `check` may throw to keep the storage as it is. */
   private async closeAndWipe(check?: (losses: Losses) => void): Promise<void> {
     await this.end();
-    let [isCancelled, isDeleting] = [false, false];
-    const wiping = Promise.resolve(this.userStorage?.wipe(() => (isDeleting = !isCancelled), check));
-    await this.watchdog
-      .required(() => wiping)
-      .catch((error: unknown) => {
-        isCancelled = true;
-        // A deletion that has begun cannot be taken back, so only its own result counts.
-        return isDeleting ? wiping : Promise.reject(error);
-      })
-      .catch(throwStorageError);
+    await this.userData.wipe(check);
     this.dropContent();
   }
 
   private dropContent(): void {
     this.wire.rejected.wiped();
-    this.work.requests.wiped();
+    this.attachments.requests.wiped();
     this.subscriptions.status.wiped();
     for (const each of this.shown.take()) each.wiped();
-  }
-
-  /** A closed syncer leaves its storage closed, and finds none. */
-  private async storedLosses(timeout: number): Promise<Losses> {
-    if (!this.userStorage || this.state === "closed") return { unsent: [], rejected: [] };
-    await this.watchdog.awaitOtherTabs(timeout);
-    await this.store!.save().catch(() => {}); // the store reports that itself
-    return this.watchdog.required(() => this.userStorage!.losses()).catch(throwStorageError);
   }
 
   /** Tries again what the hub has turned away, for one object or for all. */
@@ -727,52 +873,39 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private sendStored(url?: string): void {
-    if (this.store) this.storedWork.searched.then(() => this.subscriptions.sendStored(url)).catch(() => {});
+    if (this.store)
+      this.storedWork.searched.then(() => this.subscriptions.sendStored(url)).catch(() => {});
   }
 
-  /** The part of `storage` that belongs to this syncer's identity and hub. */
-  private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>, session: Session): UserStorage {
-    if (typeof storage?.write !== "function") throw invalidOption("storage", "indexedDbStorage(name) or fileStorage(path)");
-    const isUnauthorized = (): Promise<boolean> => this.offline(this.once("state")).then(() => this.failure?.code === 401);
-    const login = loginOf({ hub, formerHubs, identity: this.identityNow }, token, session, isUnauthorized);
-    return new UserStorage(storage, login, {
-      cleared: () => this.subscriptions.storageCleared(),
-      wiped: () => {
-        const { unsent } = this.subscriptions;
-        if (unsent.length > 0) this.store?.failed(new SynclineError(503, "unavailable", `another tab has wiped the user's data, with this tab's unsent edits of ${unsent.join(", ")}`));
-        this.end().catch(logError);
-        this.dropContent();
-      },
-      signedIn: () => this.storedWork.search(),
-    });
+  private wipedElsewhere(): void {
+    const { unsent } = this.subscriptions;
+    const message = `another tab has wiped the user's data, with this tab's unsent edits of ${unsent.join(", ")}`;
+    if (unsent.length > 0) this.store?.failed(new SynclineError(503, "unavailable", message));
+    this.end().catch(logError);
+    this.dropContent();
   }
 
-  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists">): Wire {
-    const { link, requests } = this;
-    const identity = (): string => this.identityNow;
-    const rejected = new RejectedEdits(this.store, () => this.subscriptions.status.touch(), {
+  private makeWire({ trace, typedForms, strictLists }: Settings, stored: StoredRequests): Wire {
+    const { link, requests, session, store } = this;
+    const rejected = new RejectedEdits(store, {
       // A file goes to the object that has the URL now.
-      resumed: (request) => this.work.requests.repeat(request.file ? { ...request, target: null } : request),
-      discarded: ({ url, file }) => file && deleteParts(this.work.requests.parts, url, file),
+      resumed: (request) => stored.repeat(request.file ? { ...request, target: null } : request),
+      discarded: ({ url, file }) => file && deleteParts(stored.parts, url, file),
     });
-    const unheard = new UnheardRejections(rejected, () => this.store?.trySave());
+    const unheard = new UnheardRejections(rejected, () => store?.trySave());
+    const onTouch: Wire["onTouch"] = [];
     return {
       get identity() {
-        return identity();
+        return session.identity;
       },
-      link,
-      ...writes,
+      ...{ link, typedForms, strictLists, rejected, unheard, onTouch },
       hub: this,
       channels: new Map(),
-      rejected,
-      unheard,
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
-      changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
-      touch: (url, change) => {
-        if (!change) this.subscriptions.status.touch(url);
-        this.localCopies.touch(url, change);
-      },
+      changesRights: (url) =>
+        requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
+      touch: (url, change) => onTouch.forEach((listener) => listener(url, change)),
       reportRejection: (event, isHeard) => {
         if (this.emit("rejected", event) || isHeard) return true;
         unheard.add(event);
@@ -783,36 +916,34 @@ export class Syncer extends Emitter<SyncerEvents> {
     };
   }
 
-  private async askHistory(url: string, op: string, given: Record<string, Json | undefined>): Promise<Json> {
-    const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Json;
-    const answer = await this.requests.send({ type: "history", url, op, arguments: defined }, { repeatable: op !== "revert" });
-    return expect(answer, "value").value;
+  private async askHistory(
+    url: string,
+    op: string,
+    given: Record<string, Json | undefined>,
+  ): Promise<Json> {
+    const defined = Object.fromEntries(
+      Object.entries(given).filter(([, value]) => value !== undefined),
+    ) as Json;
+    return this.requests.value(
+      { type: "history", url, op, arguments: defined },
+      { repeatable: op !== "revert" },
+    );
   }
 
-  private changeRights(request: Request & { url: string }, options: RequestOptions = {}): Promise<Message> {
-    const answered = (): void => this.subscriptions.get(objectUrl(request.url))?.object.replica.rights.done(request as Message);
+  private changeRights(
+    request: Request & { url: string },
+    options: RequestOptions = {},
+  ): Promise<Message> {
+    const answered = (): void =>
+      this.subscriptions
+        .get(objectUrl(request.url))
+        ?.object.replica.rights.done(request as Message);
     return this.requests.send(request, { ...options, answered });
-  }
-
-  /** Resolves when the hub cannot be reached, or when `until` settles. */
-  private offline(until: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const finish = (): void => {
-        off();
-        clearTimeout(timer);
-        resolve();
-      };
-      const check = (): unknown => this.state === "connected" || this.state === "connecting" || finish();
-      const off = this.on("state", check);
-      const timer = after(CONNECT_WAIT, () => this.state === "connected" || finish());
-      until.then(finish, finish);
-      check();
-    });
   }
 
   private stateChanged(state: ConnectionState, error: SynclineError | null): void {
     if (state !== "connecting") {
-      this.failure = error;
+      this.session.failure = error;
       this.wasRefused = state === "refused";
     }
     if (state !== "connected") {
@@ -824,17 +955,44 @@ export class Syncer extends Emitter<SyncerEvents> {
       clearTimeout(this.secondRetry);
     }
     this.emit("state", { state, error });
+    this.session.stateChanged();
   }
 
   private welcomed(welcome: MessageOf<"welcome">): void {
-    const identity = welcome.identity || this.identityNow;
+    const identity = welcome.identity || this.session.identity;
     const earlier = this.lastUser !== identity && this.lastUser;
-    const hasObjects = earlier && (this.work.requests.urls.length > 0 || this.subscriptions.objects.some(({ replica }) => replica.lineage.confirmed || replica.pending > 0));
-    const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token, this.subscriptions.unsent.length > 0);
-    if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
-    if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
+    const hasObjects =
+      earlier &&
+      (this.attachments.requests.urls.length > 0 ||
+        this.subscriptions.objects.some(
+          ({ replica }) => replica.lineage.confirmed || replica.pending > 0,
+        ));
+    const user = hasObjects
+      ? earlier
+      : this.userData.part?.confirm(
+          identity,
+          this.link.token,
+          this.subscriptions.unsent.length > 0,
+        );
+    if (user)
+      return this.link.refuse(
+        new SynclineError(
+          401,
+          "other_identity",
+          `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`,
+        ),
+      );
+    if (earlier && !this.wasRefused)
+      this.requests.failAll(
+        new SynclineError(
+          401,
+          "other_identity",
+          `the request was made as ${earlier}, but the hub now names ${identity}`,
+        ),
+        READS,
+      );
     this.lastUser = identity === ANONYMOUS ? "" : identity;
-    this.identityNow = identity;
+    this.session.identity = identity;
     this.requests.connected();
     this.subscriptions.connected();
     this.lists.connected();
@@ -851,25 +1009,22 @@ export class Syncer extends Emitter<SyncerEvents> {
       this.retry(url);
       this.emit("invitation", { url, from, schema, summary });
     } else if (message.type === "offer") {
-      this.emit("offer", { url: message.url, from: message.from, until: new Date(message.until_ms) });
+      this.emit("offer", {
+        url: message.url,
+        from: message.from,
+        until: new Date(message.until_ms),
+      });
     } else if (message.type === "declined") {
       const { url, by, reason } = message;
       if (!this.emit("declined", { url, what: message.what as Asked, by, reason })) return;
       // Until this is confirmed, the hub repeats the notice on each connection.
-      this.requests.send({ type: "heard", url, what: message.what, by }, REPEATABLE).catch(() => {});
+      this.requests
+        .send({ type: "heard", url, what: message.what, by }, REPEATABLE)
+        .catch(() => {});
     } else if (message.type === "refused" && message.code === 429) {
       this.emit("throttled", errorFrom(message));
     } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
     // Other objects may inherit the rights of this one.
     if (message.type === "changed") this.sendStored();
   }
-}
-
-function throwStorageError(error: unknown): never {
-  throw error instanceof SynclineError ? error : new StorageFailure(error);
-}
-
-function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {
-  if (answer.type === type) return answer as MessageOf<N>;
-  throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" from the hub: expected "${type}"`);
 }

@@ -4,7 +4,7 @@ import { REBUILT } from "../base/records.js";
 import { atMost } from "../protocol/requests.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
 import { StorageBlocked } from "../storage/store.js";
-import type { DataObject } from "./data_object.js";
+import type { Copy } from "./copy.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
 const UPLOAD_MAX = 10_000;
@@ -28,7 +28,7 @@ export class Tabs {
   private collected = 0;
 
   constructor(
-    private readonly object: DataObject,
+    private readonly object: Copy,
     private readonly isOffline: () => boolean,
   ) {
     this.journal = object.replica.journal!;

@@ -1,10 +1,10 @@
 // DataObject.update: reads a value at the hub, and writes a function of it unless it has changed.
-import { SynclineError, refuseUnknown } from "../base/error.js";
+import { malformed, refuseUnknown, SynclineError } from "../base/error.js";
 import type { EditOp, JsonInput } from "../protocol/codec.js";
 import { after, atMost } from "../protocol/requests.js";
 import { toPlain } from "../document/json.js";
 import type { Wire } from "../replica/wire.js";
-import type { DataObject } from "./data_object.js";
+import type { Copy } from "./copy.js";
 
 export interface UpdateOptions {
   /** The milliseconds after which it stops trying, and waiting for an async function. The default is 20,000. */
@@ -29,7 +29,7 @@ export class ValueUpdates {
   private readonly queues = new Map<string, Promise<unknown>>();
 
   constructor(
-    private readonly object: DataObject<object>,
+    private readonly object: Copy,
     private readonly wire: Wire,
   ) {}
 
@@ -44,11 +44,7 @@ export class ValueUpdates {
   ): Promise<V> {
     refuseUnknown(rest);
     if (typeof change !== "function" || !(deadline >= 0))
-      throw new SynclineError(
-        400,
-        "malformed",
-        "update() takes a pointer, a function, and a deadline of 0 ms or more",
-      );
+      throw malformed("update() takes a pointer, a function, and a deadline of 0 ms or more");
     const until = performance.now() + deadline;
     const earlier = this.queues.get(pointer);
     const run = (): Promise<V> => this.run(pointer, change, until);
@@ -83,9 +79,7 @@ export class ValueUpdates {
       const next =
         changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
       if (Number.isNaN(next))
-        throw new SynclineError(
-          400,
-          "malformed",
+        throw malformed(
           `the update of ${pointer} gave NaN; its function gets undefined for a missing value`,
         );
       const write: EditOp[] =

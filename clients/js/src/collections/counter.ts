@@ -1,6 +1,6 @@
 // A number that many add to at once. It is a map with a total for each copy that has added something,
 // and shares that form with the C++ and Python Counter.
-import { SynclineError } from "../base/error.js";
+import { malformed, SynclineError } from "../base/error.js";
 import { newTotalKey } from "../document/counter_totals.js";
 import { openTransaction } from "../document/transactions.js";
 import { WITHOUT_UNDO } from "../writing/without_undo.js";
@@ -31,11 +31,7 @@ export class Counter {
   /** Adds an integer, which may be negative. */
   add(amount = 1): void {
     if (!Number.isInteger(amount))
-      throw new SynclineError(
-        400,
-        "malformed",
-        `cannot add ${String(amount)} to a counter: expected an integer`,
-      );
+      throw malformed(`cannot add ${String(amount)} to a counter: expected an integer`);
     const owner = this.totals.writer;
     if (!keys.has(owner)) keys.set(owner, {});
     const doc = nodeOf(this.totals.given)?.tree.root.type?.doc;

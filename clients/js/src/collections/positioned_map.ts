@@ -1,5 +1,5 @@
 // The map of an OrderedList or a Tree, with its hierarchy. For a view, that follows the changes of the entries.
-import { SynclineError, undisturbed } from "../base/error.js";
+import { malformed, SynclineError, undisturbed } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import type { Members } from "../document/content.js";
 import { isPlain } from "../document/json.js";
@@ -107,11 +107,7 @@ export class PositionedMap<T> {
     const id = givenId === undefined ? this.newId() : givenId;
     const { hierarchy, stored } = this;
     if (typeof id !== "string" || id === "")
-      throw new SynclineError(
-        400,
-        "malformed",
-        `invalid ID for ${this.name}: expected a non-empty string`,
-      );
+      throw malformed(`invalid ID for ${this.name}: expected a non-empty string`);
     if (hierarchy.entries.has(id)) return id;
     const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
     this.requireIndex(index, hierarchy.children(parent).length + 1);

@@ -1,6 +1,6 @@
 // The difference between two strings, and between a live text and what it should read.
 import type * as Y from "yjs";
-import { SynclineError } from "../base/error.js";
+import { malformed } from "../base/error.js";
 import { isText, units } from "./sequences.js";
 
 export { isText, units };
@@ -12,7 +12,7 @@ export { isText, units };
  */
 export function rewrite(text: Y.Text, value: string, cursor = value.length): void {
   // Until then Yjs reads it as empty.
-  if (!text.doc) throw new SynclineError(400, "malformed", "cannot rewrite a Y.Text that is not in a document yet");
+  if (!text.doc) throw malformed("cannot rewrite a Y.Text that is not in a document yet");
   const before = units(text);
   const longer = Math.max(0, value.length - before.length);
   const { index, removed, inserted } = spliceOf(before, value, cursor - longer);

@@ -1,7 +1,7 @@
 // JSON to shared types and back: objects are Y.Map, arrays Y.Array, everything else stays a plain value.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { SynclineError, unshareable } from "../base/error.js";
+import { malformed, unshareable } from "../base/error.js";
 import type { JsonInput } from "../protocol/codec.js";
 import type { Members } from "./content.js";
 import { addTrait } from "./traits.js";
@@ -35,7 +35,7 @@ export function liveText(content = ""): string {
 
 /** Sets each member of `initial` in `map`. Throws 400 as toShared() does. */
 export function fill(map: Y.Map<unknown>, initial: object): void {
-  if (!isPlain(initial)) throw new SynclineError(400, "malformed", "invalid initial content: expected a plain object or a Y.Doc");
+  if (!isPlain(initial)) throw malformed("invalid initial content: expected a plain object or a Y.Doc");
   const conversion = plainConversion();
   conversion.ancestors.add(initial);
   for (const [key, item] of members(initial, "", conversion)) map.set(key, item);
@@ -280,10 +280,7 @@ function member<T>(
 ): T {
   const value = form[name] ?? fallback;
   if (isValid(value)) return value;
-  throw new SynclineError(
-    400,
-    "malformed",
-    `invalid "${name}" in the typed form "${form.$type}"${at && ` at ${at}`}`,
+  throw malformed(`invalid "${name}" in the typed form "${form.$type}"${at && ` at ${at}`}`,
   );
 }
 

@@ -2,7 +2,7 @@
 // jittered pauses, and notices a silent hub. It knows frames and hello; requests and objects are
 // syncer.ts's.
 import { monotonicNow } from "../base/clock.js";
-import { errorFrom, logError, reportUncaught, SynclineError, undisturbed } from "../base/error.js";
+import { errorFrom, logError, malformed, reportUncaught, SynclineError, undisturbed } from "../base/error.js";
 import { RELEASE } from "../base/release.js";
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
@@ -308,12 +308,12 @@ export class Connection {
 
   private dial(url: string): void {
     const { WebSocket } = this.options;
-    if (typeof WebSocket === "string") return this.refuse(new SynclineError(400, "malformed", WebSocket));
+    if (typeof WebSocket === "string") return this.refuse(malformed(WebSocket));
     let socket: WebSocketLike;
     try {
       socket = new WebSocket(url, SUBPROTOCOL);
     } catch (error) {
-      this.refuse(new SynclineError(400, "malformed", String(error)));
+      this.refuse(malformed(String(error)));
       return;
     }
     socket.binaryType = "arraybuffer";

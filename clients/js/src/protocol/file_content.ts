@@ -1,5 +1,5 @@
 // The content of a file. React Native's Blob cannot be made from bytes, nor read as bytes.
-import { SynclineError } from "../base/error.js";
+import { malformed, SynclineError } from "../base/error.js";
 
 /** The size of each part but the last. It is fixed by the protocol. */
 export const PART_BYTES = 256 * 1024;
@@ -22,9 +22,7 @@ export function contentOf(data: Blob | BufferSource): FileContent {
   }
   const blob = data;
   if (typeof blob?.arrayBuffer !== "function" || typeof blob.slice !== "function")
-    throw new SynclineError(
-      400,
-      "malformed",
+    throw malformed(
       `a file must be ${hasBlobs() ? "a Blob, a File, " : ""}an ArrayBuffer or a typed array`,
     );
   return {

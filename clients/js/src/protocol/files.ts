@@ -1,7 +1,13 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { encodeUtf8 } from "lib0/string";
 import { abort, reasonOf, throwIfAborted } from "../base/abort.js";
-import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
+import {
+  invalidOption,
+  malformed,
+  refuseUnknown,
+  SynclineError,
+  undisturbed,
+} from "../base/error.js";
 import { hubOf } from "../base/hub_url.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
@@ -235,11 +241,7 @@ export class Files {
     options: FileUrlOptions,
   ): Promise<{ url: string; validFor: number }> {
     if (typeof options !== "object" || options === null)
-      throw new SynclineError(
-        400,
-        "malformed",
-        'invalid options: expected an object, such as { name: "plan.pdf" }',
-      );
+      throw malformed('invalid options: expected an object, such as { name: "plan.pdf" }');
     const { name = "", ...rest } = options;
     refuseUnknown(rest);
     if (typeof name !== "string") throw invalidOption("name", "a string");
@@ -362,11 +364,7 @@ function report(
 
 export function checked<Options extends object>(options: Options): Options {
   if (typeof options !== "object" || options === null)
-    throw new SynclineError(
-      400,
-      "malformed",
-      'invalid options: expected an object, such as { type: "image/png" }',
-    );
+    throw malformed('invalid options: expected an object, such as { type: "image/png" }');
   const { signal, onProgress } = options as TransferOptions;
   if (signal !== undefined && typeof signal?.aborted !== "boolean")
     throw invalidOption("signal", "an AbortSignal, such as controller.signal");
@@ -382,11 +380,7 @@ function offline(why: string): SynclineError {
 export function idOf(reference: FileOrId): string {
   const id: unknown = typeof reference === "string" ? reference : reference?.file;
   if (typeof id === "string" && id !== "") return id;
-  throw new SynclineError(
-    400,
-    "malformed",
-    'invalid file: expected the result of upload(), or its member "file"',
-  );
+  throw malformed('invalid file: expected the result of upload(), or its member "file"');
 }
 
 function valueOf<T>(answer: Message): T {

@@ -1,5 +1,5 @@
 // Where in an object a read or an edit without a subscription looks, and in which format.
-import { refuseUnknown, SynclineError } from "../base/error.js";
+import { malformed, refuseUnknown } from "../base/error.js";
 
 export type DocumentFormat = "prosemirror" | "delta" | "xml" | "slate" | "markdown" | "html";
 
@@ -38,11 +38,9 @@ export function placeOf({ as, editor, root = as ? "" : "data", kind = "", ...res
   kind: string;
 } {
   refuseUnknown(rest);
-  if (as && kind)
-    throw new SynclineError(400, "malformed", 'the options "as" and "kind" exclude each other');
+  if (as && kind) throw malformed('the options "as" and "kind" exclude each other');
   if (as) kind = `as:${as}`;
   if (editor === undefined) return { root, kind };
-  if (!kind.startsWith("as:"))
-    throw new SynclineError(400, "malformed", 'the option "editor" needs the option "as"');
+  if (!kind.startsWith("as:")) throw malformed('the option "editor" needs the option "as"');
   return { root, kind: `${kind};${typeof editor === "string" ? editor : JSON.stringify(editor)}` };
 }

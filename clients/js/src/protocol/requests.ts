@@ -1,10 +1,11 @@
 // The requests that wait for an answer from the hub. Each ends with its answer or a SynclineError.
 import { objectUrl } from "../base/address.js";
 import { monotonicNow } from "../base/clock.js";
-import { closedError, SynclineError } from "../base/error.js";
+import { closedError, malformed, SynclineError } from "../base/error.js";
 import { encode, withRequest } from "./codec.js";
-import type { Message, MessageName, MessageOf } from "./codec.js";
+import type { Json, Message, MessageName, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
+import type { Description } from "./description.js";
 
 /** Milliseconds for an answer that another client has to give. That client has 30 s. */
 const PROLONGED = 40_000;
@@ -80,12 +81,22 @@ export class Requests {
   private nextNonce = 1;
   /** Why the hub has rejected this client, or null. */
   private refusal: SynclineError | null = null;
+  /** Set before the first request. */
+  handlers!: RequestHandlers;
 
   constructor(
     private readonly link: Connection,
     readonly timeout: number,
-    readonly handlers: RequestHandlers,
   ) {}
+
+  /** Resolves to the value in the answer. */
+  async value(body: Request, options?: RequestOptions): Promise<Json> {
+    return expect(await this.send(body, options), "value").value;
+  }
+
+  describe(url: string, options: RequestOptions): Promise<Description> {
+    return this.value({ type: "describe", url }, options) as Promise<Description>;
+  }
 
   /** Sends a request now, or when there is a connection. */
   send(body: Request, options: RequestOptions = {}): Promise<Message> {
@@ -350,8 +361,16 @@ function timedOut(type: string, milliseconds: number): SynclineError {
 function checked(body: Request): Request {
   const whole = "url" in body ? { ...body, url: objectUrl(body.url) } : body;
   for (const [name, value] of Object.entries(whole)) {
-    if (value === undefined)
-      throw new SynclineError(400, "malformed", `missing argument "${name}" for ${body.type}`);
+    if (value === undefined) throw malformed(`missing argument "${name}" for ${body.type}`);
   }
   return whole;
+}
+
+export function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {
+  if (answer.type === type) return answer as MessageOf<N>;
+  throw new SynclineError(
+    500,
+    "internal",
+    `unexpected answer "${answer.type}" from the hub: expected "${type}"`,
+  );
 }

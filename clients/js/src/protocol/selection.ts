@@ -1,6 +1,7 @@
 // The paths that a copy subscribes to.
 import { encodeUtf8 } from "lib0/string";
-import { SynclineError } from "../base/error.js";
+import { malformed } from "../base/error.js";
+import type { SynclineError } from "../base/error.js";
 
 export const PATHS_MAX = 1000;
 const PATH_BYTES_MAX = 1024;
@@ -58,5 +59,4 @@ function problemOf(pointer: string): string | null {
     : null;
 }
 
-const invalid = (why: string): SynclineError =>
-  new SynclineError(400, "malformed", `invalid option "only": ${why}`);
+const invalid = (why: string): SynclineError => malformed(`invalid option "only": ${why}`);

@@ -1,5 +1,5 @@
 // The types of an object's history, and their conversion from and to the wire.
-import { SynclineError } from "../base/error.js";
+import { malformed } from "../base/error.js";
 import type { Json } from "./codec.js";
 
 /** Selects a version: by its number, by its name, or the newest at a time (a Date or an ISO 8601 text). */
@@ -51,11 +51,7 @@ type WireVersion = Omit<Version, "time"> & { time: string };
 export function versionArgument(at: VersionId): Json {
   if (typeof at === "number" || typeof at === "string") return at;
   if (at instanceof Date && !Number.isNaN(at.getTime())) return at.toISOString();
-  throw new SynclineError(
-    400,
-    "malformed",
-    `invalid version ${String(at)}: expected a number, a name or a Date`,
-  );
+  throw malformed(`invalid version ${String(at)}: expected a number, a name or a Date`);
 }
 
 export function versionFrom(value: Json): Version {

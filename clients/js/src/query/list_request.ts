@@ -1,5 +1,5 @@
 // The options of a list, and the requests that they make.
-import { invalidOption, refuseUnknown, SynclineError } from "../base/error.js";
+import { invalidOption, malformed, refuseUnknown } from "../base/error.js";
 import type { Json, MessageOf } from "../protocol/codec.js";
 import { selectionOf } from "../protocol/selection.js";
 import { comparisonOf } from "./order.js";
@@ -69,9 +69,7 @@ export const defaultLimit = (keep = false): number => (keep ? LIMIT_MAX : DEFAUL
 
 export function checkLimit(limit: number): void {
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX)
-    throw new SynclineError(
-      400,
-      "malformed",
+    throw malformed(
       `invalid limit ${typeof limit === "number" ? limit : exactJson(limit)}: a live list has 1 to ${LIMIT_MAX} entries`,
     );
 }
@@ -79,7 +77,7 @@ export function checkLimit(limit: number): void {
 /** Returns a deep copy. The hub validates the rest, but cannot see what the encoding would drop. */
 function copyOf(value: unknown, place: string, depth = 0): Json {
   const fail = (why: string): never => {
-    throw new SynclineError(400, "malformed", `invalid query: ${place}: ${why}`);
+    throw malformed(`invalid query: ${place}: ${why}`);
   };
   if (value === undefined) fail("is undefined; leave it out, or use exists");
   if (value instanceof Date)
@@ -127,7 +125,7 @@ export class ListRequest {
   ) {
     refuseUnknown(rest);
     if (typeof glob !== "string" || typeof after !== "string")
-      throw new SynclineError(400, "malformed", 'the glob and the option "after" must be strings');
+      throw malformed('the glob and the option "after" must be strings');
     checkLimit(limit);
     if (
       order !== undefined &&

@@ -1,5 +1,5 @@
 // Evaluates a query's `where`, as src/access/conditions.cpp does (docs/reference/queries.md).
-import { SynclineError } from "../base/error.js";
+import { malformed } from "../base/error.js";
 import { matchesGlob } from "../protocol/rules.js";
 import { attributeOf, comparable, compareCodePoints, isMap } from "./order.js";
 import type { Sorted } from "./order.js";
@@ -17,7 +17,7 @@ const equals = (value: unknown, operand: unknown): boolean =>
   comparable(value) === comparable(operand);
 
 function invalid(why: string): never {
-  throw new SynclineError(400, "malformed", `invalid option "where": ${why}`);
+  throw malformed(`invalid option "where": ${why}`);
 }
 
 function listIn(operand: unknown, name: string): unknown[] {

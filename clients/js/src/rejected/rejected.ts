@@ -81,10 +81,10 @@ export class RejectedEdits {
   /** By URL, until they are ready. */
   private readonly rounds = new Map<string, Round>();
   private added = 0;
+  onChange: (() => void) | undefined;
 
   constructor(
     private readonly store: RecordStore | null,
-    private readonly changed?: () => void,
     private readonly ofRequests?: RequestHandlers,
   ) {}
 
@@ -221,7 +221,7 @@ export class RejectedEdits {
 
   put(edit: RejectedEdit): RejectedEdit {
     this.edits.set(edit.id, edit);
-    this.changed?.();
+    this.onChange?.();
     this.store?.put(edit.url, REJECTED + edit.id, this.encode(edit));
     return edit;
   }
@@ -255,7 +255,7 @@ export class RejectedEdits {
 
   private remove({ id, url }: RejectedEdit): void {
     this.edits.delete(id);
-    this.changed?.();
+    this.onChange?.();
     this.store?.put(url, REJECTED + id, null);
   }
 
@@ -287,7 +287,7 @@ export class RejectedEdits {
       if (!old && this.loaded.has(url)) this.news.add(id);
     }
     this.loaded.add(url);
-    this.changed?.();
+    this.onChange?.();
     return records;
   }
 }

@@ -1,6 +1,6 @@
 // Edits that the hub makes in one step: Syncer.edit, and the conditional writes built on it.
 import * as Y from "yjs";
-import { SynclineError, refuseUnknown } from "../base/error.js";
+import { malformed, refuseUnknown, SynclineError } from "../base/error.js";
 import type { EditOp, Json, Message } from "../protocol/codec.js";
 import type { Requests } from "../protocol/requests.js";
 import { isContainer, toPlain } from "../document/json.js";
@@ -70,8 +70,7 @@ export async function sendEdit(
 ): Promise<Edited> {
   const named = (ops: EditOp[]): EditOp[] =>
     typedForms || place.kind.startsWith("as:") ? ops : ops.map(withoutTypedForms);
-  if (!Array.isArray(operations))
-    throw new SynclineError(400, "malformed", "edit() takes a list of operations");
+  if (!Array.isArray(operations)) throw malformed("edit() takes a list of operations");
   const given = operations.map(checked);
   if (!place.kind.startsWith("as:")) check?.(given);
   if (!isConditional(given)) {
@@ -103,7 +102,7 @@ export function withoutTypedForms(one: EditOp): EditOp {
 export function checked(operation: EditOp): EditOp {
   const { op, pointer, from, value, base } = operation;
   const needs = (name: string): never => {
-    throw new SynclineError(400, "malformed", `the operation "${op}" needs "${name}"`);
+    throw malformed(`the operation "${op}" needs "${name}"`);
   };
   if (typeof pointer !== "string") needs("pointer");
   if ((op === "move" || op === "copy") && typeof from !== "string") needs("from");

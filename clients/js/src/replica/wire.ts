@@ -32,6 +32,8 @@ export interface Wire {
   changesRights(url: string): boolean;
   /** Notes that the object's unsent work may have changed, and perhaps its content. */
   touch(url: string, change?: CopyChange): void;
+  /** The listeners of `touch`. */
+  readonly onTouch: Wire["touch"][];
   /** Emits the syncer's event for a rejection. Returns whether that has a listener, or the object's own (`isHeard`). */
   reportRejection(event: SyncerRejection, isHeard: boolean): boolean;
   send(message: Message): boolean;

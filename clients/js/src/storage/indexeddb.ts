@@ -1,5 +1,5 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
-import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
+import { invalidOption, malformed, refuseUnknown, undisturbed } from "../base/error.js";
 import { Leases } from "./lease.js";
 import type { Lease } from "./lease.js";
 import { Rescued } from "./rescue.js";
@@ -30,7 +30,7 @@ export function indexedDbStorage(
   if (typeof persist !== "boolean") throw invalidOption("persist", "a boolean");
   const storage = new IndexedDbStorage(name, persist);
   if (storage.unavailable && ("window" in globalThis || "importScripts" in globalThis))
-    throw new SynclineError(400, "malformed", storage.unavailable);
+    throw malformed(storage.unavailable);
   return storage;
 }
 
@@ -249,7 +249,7 @@ class IndexedDbStorage implements Storage {
   }
 
   private async open(): Promise<IDBDatabase> {
-    if (this.unavailable) throw new SynclineError(400, "malformed", this.unavailable);
+    if (this.unavailable) throw malformed(this.unavailable);
     const request = indexedDB.open(this.name, 1);
     request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
     const database = await result(request);

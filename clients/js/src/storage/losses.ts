@@ -66,7 +66,7 @@ export function requireNoneDropped(urls: string[]): void {
   throw new SynclineError(
     409,
     "unsent_edits",
-    `the syncer has closed, and edits of ${listOf(urls)} may be lost: wait for flush(), or for save() with a storage`,
+    `the syncer has closed, and edits of ${listOf(urls)} may be lost: close it only after flush(), or save() with a storage, has succeeded`,
   );
 }
 

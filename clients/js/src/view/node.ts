@@ -4,7 +4,8 @@
 // transaction. A node whose value was removed is detached: it keeps its content and acts as a plain
 // value until it is inserted again.
 import * as Y from "yjs";
-import { SynclineError, undisturbed } from "../base/error.js";
+import { malformed, undisturbed } from "../base/error.js";
+import type { SynclineError } from "../base/error.js";
 import type { Container, Shareable } from "../document/json.js";
 import type { ViewWrite } from "./edits.js";
 import type { ListNode } from "./list_node.js";
@@ -319,9 +320,7 @@ export const TRAPS: ProxyHandler<object> & ThisType<Traps<ViewNode>> = {
     throw unsupported("a prototype");
   },
   preventExtensions() {
-    throw new SynclineError(
-      400,
-      "malformed",
+    throw malformed(
       "a view cannot be frozen or sealed: give a library such as immer a snapshot, or a copy from toJSON()",
     );
   },
@@ -333,5 +332,5 @@ function stringKey(key: string | symbol): string {
 }
 
 export function unsupported(what: string): SynclineError {
-  return new SynclineError(400, "malformed", `cannot share ${what}: a view holds JSON data only`);
+  return malformed(`cannot share ${what}: a view holds JSON data only`);
 }

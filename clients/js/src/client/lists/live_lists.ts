@@ -1,11 +1,11 @@
 // A syncer's live lists. It asks the hub for each, and again on a new connection.
-import { closedError, errorFrom, SynclineError } from "../../base/error.js";
+import { closedError, errorFrom, malformed, SynclineError } from "../../base/error.js";
 import type { Entry, Message } from "../../protocol/codec.js";
 import { atMost, isTransient, RETRY_PAUSE } from "../../protocol/requests.js";
 import { checkLimit, ListRequest } from "../../query/list_request.js";
 import type { WatchListOptions } from "../../query/list_request.js";
 import { comparisonOf } from "../../query/order.js";
-import type { Session } from "../subscription.js";
+import type { Session } from "../session.js";
 import { bucketSums, entryOf, summaryOf } from "./hub_page.js";
 import type { Changed } from "./hub_page.js";
 import { ListState } from "./list_state.js";
@@ -25,18 +25,14 @@ export class LiveLists {
 
   constructor(
     private readonly session: Session,
-    private readonly send: (message: Message) => boolean,
     private readonly sources: ListSources,
+    private readonly save: () => Promise<void>,
   ) {}
 
   async open(glob: string, options: WatchListOptions): Promise<LiveList<object>> {
     const request = new ListRequest(++this.lastNumber, glob, options);
     if (request.keeps && !(this.sources.storedLists && request.key))
-      throw new SynclineError(
-        400,
-        "malformed",
-        '"keep" needs the option "storage", and no "search"',
-      );
+      throw malformed('"keep" needs the option "storage", and no "search"');
     const list: LiveList<object> = new LiveList({
       resize: (limit) => this.resize(request.number, limit),
       unwatch: () => this.unwatch(state),
@@ -57,7 +53,7 @@ export class LiveLists {
 
   async read(glob: string, options: WatchListOptions): Promise<ListResult<object>> {
     const request = new ListRequest(++this.lastNumber, glob, options);
-    if (request.keeps) throw new SynclineError(400, "malformed", '"keep" needs watchList()');
+    if (request.keeps) throw malformed('"keep" needs watchList()');
     const answer = (await this.session.requests
       .send(request.query({ once: true }), { repeatable: true })
       .catch((error: SynclineError) => {
@@ -198,7 +194,7 @@ export class LiveLists {
   }
 
   private sendUnwatch(list: number): void {
-    if (this.isConnected) this.send({ type: "unwatch_list", request: 0, list });
+    if (this.isConnected) this.session.link.send({ type: "unwatch_list", request: 0, list });
   }
 
   private async deleteStored({ id, request }: ListState): Promise<void> {
@@ -207,6 +203,6 @@ export class LiveLists {
     if (!id || [...this.watched.values()].some((other) => other.id === id)) return;
     await this.sources.storedLists!.delete(id);
     if (request.keeps) await this.sources.cachedCopies!.sweep();
-    await this.session.save();
+    await this.save();
   }
 }

@@ -38,18 +38,19 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
   private isClosed = false;
 
   constructor(
-    private readonly copies: () => Subscriptions,
+    private readonly copies: Subscriptions,
     private readonly store: Store | null,
     private readonly wire: Wire,
   ) {
     super();
     this.notes = new CopyNotes(store, (url) => this.touch(url));
+    wire.onTouch.push((url, change) => this.touch(url, change));
   }
 
   /** Begins to note changes. Resolves when it knows those of the past. */
   start(): Promise<void> {
     return (this.started ??= (async () => {
-      const copies = this.copies();
+      const { copies } = this;
       await Promise.all([this.notes.load(), this.store?.unsent.loading, copies.requests.loading]);
       for (const url of copies.status.unsentUrls) this.own.set(url, undefined);
     })());
@@ -85,7 +86,7 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
 
   /** The URLs for which that may hold. Those of the user's own work come first. */
   async candidates(since: number): Promise<string[]> {
-    const stored = since < 0 ? await this.copies().urls() : [];
+    const stored = since < 0 ? await this.copies.urls() : [];
     const noted = since < Infinity ? this.notes.all.keys() : [];
     return [...new Set([...this.own.keys(), ...noted, ...stored])];
   }
@@ -100,7 +101,7 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
 
   /** Null if there is no copy. An open one is read at once. */
   read(url: string): CopyContent | null | Promise<CopyContent | null> {
-    const copy = this.copies().get(url);
+    const copy = this.copies.get(url);
     if (copy?.handedOut || copy?.object.replica.lineage.creation) {
       const { lineage, rights, selection } = copy.object.replica;
       const isGuess = !lineage.confirmed && lineage.creation?.orOpen !== false;
@@ -135,7 +136,7 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
   }
 
   private isLeaving(url: string): boolean {
-    return this.leaving.has(url) || this.copies().requests.isDeleting(url);
+    return this.leaving.has(url) || this.copies.requests.isDeleting(url);
   }
 
   private report(): void {
@@ -146,11 +147,11 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
       const now = Date.now();
       const note = notes.all.get(url);
       if (
-        this.copies().get(url)?.object.replica.lineage.creation &&
+        this.copies.get(url)?.object.replica.lineage.creation &&
         (note?.gone || !note?.created_ms)
       )
         Object.assign(fields, { time: now, gone: false, created_ms: now, changed_ms: now });
-      const isUnsent = this.isLeaving(url) || this.copies().status.isUnsent(url);
+      const isUnsent = this.isLeaving(url) || this.copies.status.isUnsent(url);
       const isAnswered = !isUnsent && this.own.has(url) && !this.own.get(url);
       // The lists show this change at once, so they would step back if they returned to the hub now.
       const isShown = fields.time && this.own.has(url);

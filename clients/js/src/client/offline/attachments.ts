@@ -4,7 +4,7 @@
 // records of the object's copy.
 import { throwIfAborted } from "../../base/abort.js";
 import { isPeerUrl } from "../../base/address.js";
-import { refuseUnknown, SynclineError } from "../../base/error.js";
+import { malformed, refuseUnknown, SynclineError } from "../../base/error.js";
 import { CREATION, decodeRecord, encodeRecord, KEPT_FILE, OBJECT } from "../../base/records.js";
 import { contentOf, hasBlobs, requireBlobs } from "../../protocol/file_content.js";
 import { FileProof } from "../../protocol/file_proof.js";
@@ -28,7 +28,7 @@ import {
 } from "../../storage/file_bytes.js";
 import type { Store } from "../../storage/store.js";
 import type { Wire } from "../../replica/wire.js";
-import type { DataObject } from "../data_object.js";
+import type { Copy } from "../copy.js";
 import type { StoredRequests } from "./stored_requests.js";
 
 export interface AttachOptions {
@@ -43,7 +43,6 @@ export interface DownloadOptions extends TransferOptions {
   keep?: boolean | undefined;
 }
 
-type Owner = DataObject<object>;
 /** A link, and the milliseconds for which it is valid. */
 type Link = { url: string; validFor: number };
 
@@ -57,7 +56,7 @@ const LINK_TIME = 2 * 3600 * 1000;
 
 function fileOf(edit: RejectedEdit): FileReference {
   if (edit?.file) return edit.file;
-  throw new SynclineError(400, "malformed", "the rejected edit is not that of a file");
+  throw malformed("the rejected edit is not that of a file");
 }
 
 export class Attachments {
@@ -65,13 +64,13 @@ export class Attachments {
   private readonly links = new Map<string, ReturnType<typeof setTimeout>>();
 
   constructor(
-    private readonly requests: StoredRequests,
+    readonly requests: StoredRequests,
     private readonly store: Store | null,
     private readonly wire: Wire,
   ) {}
 
   async attach(
-    object: Owner,
+    object: Copy,
     data: Blob | BufferSource,
     options: AttachOptions,
   ): Promise<FileReference> {
@@ -83,9 +82,7 @@ export class Attachments {
     if (isPeerUrl(url)) return this.wire.files.upload(object, data, { type });
     if (keep) this.requireStore();
     if (!MEDIA_TYPE.test(type))
-      throw new SynclineError(
-        400,
-        "malformed",
+      throw malformed(
         "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most 255 ASCII characters",
       );
     if (object.ended) throw object.ended;
@@ -122,7 +119,7 @@ export class Attachments {
         : deleteParts(parts, url, file);
   }
 
-  async download(object: Owner, reference: FileOrId, options: DownloadOptions): Promise<Blob> {
+  async download(object: Copy, reference: FileOrId, options: DownloadOptions): Promise<Blob> {
     const { keep = false, ...transfer } = checked(options);
     const { signal, onProgress, ...rest } = transfer;
     refuseUnknown(rest);
@@ -150,7 +147,7 @@ export class Attachments {
     return blob;
   }
 
-  async link(object: Owner, reference: FileOrId, options: FileUrlOptions): Promise<Link> {
+  async link(object: Copy, reference: FileOrId, options: FileUrlOptions): Promise<Link> {
     const { url } = object;
     const id = idOf(reference);
     const local = (): Promise<Link | null> => this.read(url, id, (file) => this.linkTo(url, file));
@@ -175,7 +172,7 @@ export class Attachments {
     return (await this.linkTo(edit.url, file)).url;
   }
 
-  async delete(object: Owner, reference: FileOrId): Promise<void> {
+  async delete(object: Copy, reference: FileOrId): Promise<void> {
     const { url } = object;
     const id = idOf(reference);
     const queued = this.requests.of(url).find(({ file }) => file?.file === id);
@@ -186,7 +183,7 @@ export class Attachments {
     await this.store?.save();
   }
 
-  async forget({ url }: Owner, reference: FileOrId): Promise<void> {
+  async forget({ url }: Copy, reference: FileOrId): Promise<void> {
     const id = idOf(reference);
     this.setKeep(url, id, false);
     await this.forgetKept(url, id);
@@ -204,10 +201,10 @@ export class Attachments {
   }
 
   private requireStore(): void {
-    if (!this.store) throw new SynclineError(400, "malformed", '"keep" needs the option "storage"');
+    if (!this.store) throw malformed('"keep" needs the option "storage"');
   }
 
-  private targetOf({ replica: { lineage } }: Owner): Target | null {
+  private targetOf({ replica: { lineage } }: Copy): Target | null {
     if (lineage.confirmed) return { base: baseOf(lineage.incarnation) };
     const { identity } = this.wire;
     return lineage.creation?.orOpen === false && identity ? { owner: identity } : null;

@@ -3,35 +3,25 @@ import { throwIfAborted } from "../../base/abort.js";
 import { objectUrl } from "../../base/address.js";
 import { SynclineError } from "../../base/error.js";
 import { CREATION, decodeRecord, OBJECT } from "../../base/records.js";
-import type { Entry, MessageOf } from "../../protocol/codec.js";
 import type { Description } from "../../protocol/description.js";
 import { isTransient } from "../../protocol/requests.js";
 import type { Creation } from "../../document/creation.js";
 import { baseOf } from "../../document/incarnation.js";
 import { REJECTED } from "../../rejected/rejected.js";
 import type { StoredRequest, Target } from "../../rejected/stored_request.js";
-import { memoryParts } from "../../storage/file_bytes.js";
 import type { Store } from "../../storage/store.js";
 import { lacksGrant } from "../../replica/grant.js";
 import { PendingDeletion } from "../../replica/pending_deletion.js";
 import type { Wire } from "../../replica/wire.js";
+import type { LiveLists } from "../lists/live_lists.js";
 import type { LocalCopies } from "../lists/local_copies.js";
-import type { Session } from "../subscription.js";
+import type { Session } from "../session.js";
 import type { Subscriptions } from "../subscriptions.js";
-import { Attachments } from "./attachments.js";
-import { StoredRequests } from "./stored_requests.js";
-
-/** @shortKeys */
-export interface Surroundings {
-  openCopies(): Subscriptions;
-  localCopies: LocalCopies;
-  /** The hub's entry of an object in some list. */
-  findEntry(url: string): Promise<Entry | undefined>;
-}
+import type { Attachments } from "./attachments.js";
+import type { StoredRequests } from "./stored_requests.js";
 
 export class OfflineWork {
-  readonly requests: StoredRequests;
-  readonly attachments: Attachments;
+  private readonly requests: StoredRequests;
   /** The objects that have a `delete` in progress. */
   private readonly deleting = new Set<string>();
 
@@ -39,30 +29,28 @@ export class OfflineWork {
     private readonly session: Session,
     private readonly wire: Wire,
     private readonly store: Store | null,
-    private readonly around: Surroundings,
+    private readonly attachments: Attachments,
+    private readonly copies: Subscriptions,
+    private readonly localCopies: LocalCopies,
+    private readonly lists: LiveLists,
   ) {
-    const requests: StoredRequests = (this.requests = new StoredRequests(
-      store,
-      store ?? memoryParts(),
-      {
-        isConnected: () => session.state() === "connected",
-        carryOut: (request, signal) => this.carryOut(request, signal),
-        mustWait: ({ file, url }) => !!file && (this.deleting.has(url) || requests.isDeleting(url)),
-        rejects: (request, error) => this.reject(request, error),
-      },
-    ));
-    this.attachments = new Attachments(requests, store, wire);
+    const requests = (this.requests = attachments.requests);
+    requests.owner = {
+      isConnected: () => session.state() === "connected",
+      carryOut: (request, signal) => this.carryOut(request, signal),
+      mustWait: ({ file, url }) => !!file && (this.deleting.has(url) || requests.isDeleting(url)),
+      rejects: (request, error) => this.reject(request, error),
+    };
     requests.on("changed", (url) => {
       // A copy that is being opened finds the deletion itself.
-      if (requests.isDeleting(url) && around.openCopies().get(url)?.handedOut)
-        around.openCopies().end(url, new PendingDeletion(url));
+      if (requests.isDeleting(url) && copies.get(url)?.handedOut)
+        copies.end(url, new PendingDeletion(url));
     });
   }
 
   /** As `Syncer.delete`. */
   async delete(name: string): Promise<void> {
-    const { session, deleting } = this;
-    const { localCopies } = this.around;
+    const { session, deleting, localCopies } = this;
     const url = objectUrl(name);
     const store = async (): Promise<boolean> =>
       session.state() !== "closed" && this.storeDeletion(url);
@@ -88,7 +76,7 @@ export class OfflineWork {
       }
       this.cancelFiles(url);
       localCopies.touch(url, "gone");
-      if (!this.around.openCopies().get(url)) await this.deleteCopy(url);
+      if (!this.copies.get(url)) await this.deleteCopy(url);
     } finally {
       deleting.delete(url);
       localCopies.leaving.delete(url);
@@ -98,7 +86,7 @@ export class OfflineWork {
   }
 
   /** Drops the unsent files of an object. */
-  cancelFiles(url: string): void {
+  private cancelFiles(url: string): void {
     for (const request of this.requests.of(url)) if (request.file) this.attachments.cancel(request);
   }
 
@@ -121,7 +109,7 @@ export class OfflineWork {
     // The object at that URL is not the one that a `create` has made.
     if (!object && creation && !decodeRecord<Creation>(creation).orOpen) return null;
     const base = object && baseOf(decodeRecord<{ incarnation: string }>(object).incarnation);
-    const about = (await this.around.findEntry(url))?.about as Partial<Description> | undefined;
+    const about = (await this.lists.find(url))?.about as Partial<Description> | undefined;
     return base || about?.created_ms ? { base, createdMs: about?.created_ms } : null;
   }
 
@@ -143,17 +131,13 @@ export class OfflineWork {
     throwIfAborted(signal);
     await this.deleteCopy(url);
     this.cancelFiles(url);
-    const { localCopies } = this.around;
+    const { localCopies } = this;
     return () => (isGone ? localCopies.touch(url, "gone") : localCopies.forget(url));
   }
 
   /** An upload's question waits behind the object's creation. */
   private async isTarget({ url, file, target }: StoredRequest): Promise<boolean> {
-    const answer = await this.session.requests.send(
-      { type: "describe", url },
-      { overtakes: !file },
-    );
-    const found = (answer as MessageOf<"value">).value as Description;
+    const found = await this.session.requests.describe(url, { overtakes: !file });
     return (
       !target ||
       target.base === baseOf(found.incarnation) ||
@@ -164,17 +148,15 @@ export class OfflineWork {
 
   private async deleteCopy(url: string): Promise<void> {
     const copyIn = (keys: string[]): string[] =>
-      this.around.openCopies().get(url)?.handedOut
-        ? []
-        : keys.filter((key) => !key.startsWith(REJECTED));
+      this.copies.get(url)?.handedOut ? [] : keys.filter((key) => !key.startsWith(REJECTED));
     await this.store?.deleteAll(url, copyIn).catch(this.store.failed);
   }
 
   private reject(request: StoredRequest, error: SynclineError): void {
     const { url, file } = request;
     const edit = this.wire.rejected.addRequest(request, error);
-    if (!file) this.around.openCopies().sendStored(url);
-    const object = this.around.openCopies().get(url)?.object;
+    if (!file) this.copies.sendStored(url);
+    const object = this.copies.get(url)?.object;
     if (!this.wire.reportRejection({ url, error, edit }, object?.reportRejection(edit) ?? false))
       console.warn(
         `syncline: ${file ? "a file" : "the deletion"} of ${url} was rejected (${error.code} ${error.reason}): ${error.message}`,

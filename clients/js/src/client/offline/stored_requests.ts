@@ -49,11 +49,13 @@ export class StoredRequests extends Emitter<{ changed: string }> {
   private readonly preparing = new Map<Promise<unknown>, string>();
   private isClosed = false;
 
+  /** Set before the first call. */
+  owner!: RequestOwner;
+
   /** `parts` is `store`, if there is one. */
   constructor(
     private readonly store: Store | null,
     readonly parts: PartStore,
-    private readonly owner: RequestOwner,
   ) {
     super();
   }
