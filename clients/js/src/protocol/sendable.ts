@@ -19,9 +19,10 @@ export function sendable(value: unknown, name: string): Json {
     if (ancestors.includes(part)) throw error("cycle");
     const isInstance = ![Object.prototype, null].includes(Object.getPrototypeOf(part));
     // An instance may have its methods as members.
-    const members = Object.entries(part).filter(
-      ([, its]) => !isInstance || typeof its !== "function",
-    );
+    const members = Object.entries(part).map(([key, its]): [string, unknown] => [
+      key,
+      isInstance && typeof its === "function" ? undefined : its,
+    ]);
     const kind = Object.prototype.toString.call(part).slice(8, -1);
     if (members.length === 0 && kind !== "Object" && kind !== "Array")
       throw error(kind === "Map" || kind === "Set" ? "Map or Set" : kind);
