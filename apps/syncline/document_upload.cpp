@@ -26,7 +26,7 @@ Result<UploadOutcome> merge_upload(sync::Syncer& syncer, const DocumentUpload& u
   SYNCLINE_TRY_ASSIGN(complete, has_all_of(live.doc(), upload.update));
   if (complete) return UploadOutcome::kUnchanged;
   SYNCLINE_TRY_ASSIGN(missing, crdt::diff_update_v1(upload.update, live.doc().state_vector()));
-  SYNCLINE_TRY(syncer.copies().import(upload.url, std::move(missing)));
+  SYNCLINE_TRY(syncer.copies().import(upload.url, missing));
   return UploadOutcome::kMerged;
 }
 
