@@ -1,5 +1,5 @@
 // The client's and the peer's storage in real browsers, with a small quota. `make soak` adds Firefox and WebKit.
-/* global syncline, Database, noise, storage, IDBObjectStore, IDBTransaction */
+/* global syncline, Database, noise, storage */
 import assert from "node:assert/strict";
 import process from "node:process";
 import test from "node:test";
