@@ -7,7 +7,10 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
+
+#include "base/bytes.hpp"
 
 namespace syncline::c {
 namespace {
@@ -27,6 +30,10 @@ std::optional<Value::Binary> bytes_shown_as(const Value& value) {
     bytes[at] = static_cast<std::uint8_t>(number);
   }
   return bytes;
+}
+
+std::size_t hash_of(const Value::Binary& bytes) {
+  return std::hash<std::string_view>()(text_of(bytes));
 }
 
 class StoredKinds {
@@ -87,6 +94,30 @@ class StoredKinds {
 };
 
 }  // namespace
+
+void ShownBytes::note(const Value& shown) {
+  if (shown.is_array()) {
+    for (const Value& item : shown.items()) note(item);
+  } else if (shown.is_object()) {
+    for (const auto& [key, member] : shown.members()) note(member);
+  } else if (shown.kind() == Value::Kind::kBinary) {
+    const std::lock_guard lock(mutex_);
+    if (hashes_.size() == kGeneration) older_hashes_ = std::exchange(hashes_, {});
+    hashes_.insert(hash_of(shown.binary()));
+  }
+}
+
+void ShownBytes::restore(Value& given) {
+  if (std::optional<Value::Binary> bytes = bytes_shown_as(given)) {
+    const std::size_t hash = hash_of(*bytes);
+    const std::lock_guard lock(mutex_);
+    if (hashes_.contains(hash) || older_hashes_.contains(hash)) given = *std::move(bytes);
+  } else if (given.is_array()) {
+    for (Value& item : given.items()) restore(item);
+  } else if (given.is_object()) {
+    for (auto& [key, member] : given.members()) restore(member);
+  }
+}
 
 void restore_kinds(Value& given, const Node& node) {
   Path at;

@@ -214,6 +214,25 @@ TEST_F(CApi, AWriteBackKeepsTheKindsOfValuesThatHaveMovedOrChanged) {
   EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
 }
 
+TEST_F(CApi, BytesThatTheProgramHasReadStayBytesInAnotherPlace) {
+  start_bob({{"exact_values", true}});
+  const Json record = R"({"key": {"$bytes": "AAH/"}})"_json;
+  ok(syncline_set, copy, "/keys",
+     Json({{"new", {record}}, {"used", Json::array()}}).dump().c_str());
+  ok(syncline_flush, bob, nullptr);
+  asks(0, ann, board, "catch_up");
+
+  const std::string plain = ok(syncline_get, board, "/keys/new/0").dump();
+  ok(syncline_remove, board, "/keys/new");
+  ok(syncline_insert, board, "/keys/used", SYNCLINE_END, plain.c_str());
+  ok(syncline_set, board, "/keys/last", plain.c_str());
+  ok(syncline_set, board, "/keys/votes", R"({"0": 9})");
+  ok(syncline_flush, ann, nullptr);
+  asks(0, bob, copy, "catch_up");
+  EXPECT_EQ(ok(syncline_get, copy, "/keys"),
+            Json({{"used", {record}}, {"last", record}, {"votes", {{"0", 9}}}}));
+}
+
 TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
   syncline_undo_history* history = nullptr;
   ok(syncline_undo_new, board, "", nullptr, &history);
