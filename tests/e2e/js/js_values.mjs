@@ -22,6 +22,8 @@ const BUILT_IN = [
   new Map([[1, 2]]),
   new Set([1]),
   new ArrayBuffer(1),
+  new Float32Array([1]),
+  new Date(NaN),
   new Error("no"),
   /a/,
   Promise.resolve(),
@@ -30,7 +32,7 @@ const BUILT_IN = [
 const UNSENDABLE = [1n << 63n, cycle];
 const KEPT = {
   points: [point, point],
-  bytes: [new Uint8Array(), Buffer.from("a"), new Float32Array([1]), new Float32Array()],
+  bytes: [new Uint8Array(), Buffer.from("a")],
   error: Object.assign(new Error(), { code: 7 }),
   empty: [{}, [], null, undefined, Object.create(null)],
   form: { $type: "text", text: "a" },
@@ -73,8 +75,8 @@ for (const way of ["event", "argument", "result"]) {
 
   test(`${way}: a Date arrives as its ISO text`, async (t) => {
     const send = (await waysOf(t, Syncer))[way];
-    const dates = [{ due: new Date(0) }, new Date(NaN)];
-    assert.deepEqual(await send(dates), [{ due: "1970-01-01T00:00:00.000Z" }, null]);
+    const dates = [{ due: new Date(0) }];
+    assert.deepEqual(await send(dates), [{ due: "1970-01-01T00:00:00.000Z" }]);
     assert.ok(dates[0].due instanceof Date);
   });
 
