@@ -95,7 +95,8 @@ for (const existing of ["no object", "the same initial content", "other content"
       await whileBlocked(syncer, storage, async (alice) => {
         board = await alice.open(BOARD, { initial });
         board.value.list.push("online");
-        await alice.flush();
+        await assert.rejects(alice.flush(), { code: 500, reason: "storage" });
+        assert.equal(board.pending, 0);
       });
       const isRejected = /stored/.test(await rejectedText(storage, hub));
       assert.deepEqual(board.toJSON().list.sort(), [
@@ -187,7 +188,7 @@ for (const blocked of [["write"], ["keys", "read", "write"]]) {
       });
       other.on("storageError", () => {});
       try {
-        await alice.flush();
+        await board.flush();
         await assert.rejects(other.delete(BOARD), { code: 408 });
       } finally {
         unblock();

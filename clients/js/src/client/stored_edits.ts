@@ -1,6 +1,5 @@
 // Sends the stored edits that no open copy has queued: those of closed objects, and those of other tabs.
 import { closedError, SynclineError } from "../base/error.js";
-import { StorageBlocked } from "../storage/store.js";
 import type { UnsentIndex } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
 import type { Wire } from "../replica/wire.js";
@@ -55,7 +54,7 @@ export class StoredEdits {
 
   /** The URLs of the objects with such edits. */
   async urls(owners = this.open): Promise<string[]> {
-    const listed = await this.index.list().catch(asEmpty);
+    const listed = await this.index.list();
     const found = await Promise.all(listed.map((url) => this.hasAny(url, owners)));
     return listed.filter((_, at) => found[at]);
   }
@@ -147,17 +146,11 @@ export class StoredEdits {
     // Those of a deleted object go with it, unless the hub rejects the deletion.
     if (this.copies.requests.isDeleting(url)) return false;
     if (this.unqueued(url, this.index.keysOf(url), owners).length === 0) return false;
-    return this.unqueued(url, await this.index.verify(url).catch(asEmpty), owners).length > 0;
+    return this.unqueued(url, await this.index.verify(url), owners).length > 0;
   }
 
   private unqueued(url: string, keys: string[], owners = this.open): string[] {
     const journal = owners(url)?.object.replica.journal;
     return journal ? keys.filter((key) => journal.lacks(key)) : keys;
   }
-}
-
-/** Objects work on without a storage that another tab blocks. */
-function asEmpty(error: unknown): string[] {
-  if (!(error instanceof StorageBlocked)) throw error;
-  return [];
 }

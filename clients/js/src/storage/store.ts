@@ -77,7 +77,11 @@ export class Store {
       keys: () => this.keys(),
       read: (url) => this.read(url),
       poll: storage.hasNotices
-        ? () => watchdog.optional(() => repeated(() => storage.read(NOTHING)))
+        ? () =>
+            watchdog
+              .optional(() => repeated(() => storage.read(NOTHING)))
+              // The tab that blocks the storage is still open, and sends its own edits.
+              .catch((error: unknown) => error instanceof StorageBlocked || Promise.reject(error))
         : null,
     });
     for (const name of PAGE_EVENTS) globalThis.addEventListener?.(name, this.pageChanged);
