@@ -11,7 +11,7 @@
 namespace syncline::sync {
 
 struct TransferRequest {
-  /// Without asking the new owner: for whoever may administer the object.
+  /// Skips the offer to the new owner. Needs the right to administer.
   bool at_once = false;
   /// The old owner does not stay among the invited.
   bool leave = false;
@@ -31,8 +31,8 @@ class HubCalls {
   /// Ends an identity's subscriptions and keeps it out until it is invited again.
   void kick(const std::string& url, const std::string& identity, const std::string& reason,
             Done<void> done);
-  /// Offers the object to another owner; to nobody (empty): takes the offer back. Errors: kDenied,
-  /// kConflict ("epoch", "pending": somebody else has an offer already).
+  /// Offers the object to another owner. An empty `to` withdraws the offer. Errors: kDenied,
+  /// kConflict ("epoch", "pending": another identity has an offer).
   void transfer(const std::string& url, const std::string& to, TransferRequest request,
                 Done<void> done);
   /// Accepts what was offered. kDenied where nothing is (any more).
@@ -46,14 +46,14 @@ class HubCalls {
   /// has that epoch still (409 "epoch"); 0: whatever it has.
   void set_access(const std::string& url, Value access, std::uint64_t if_epoch, Done<void> done);
 
-  /// Has a method carried out by whoever handles it for the object. Errors: kUnavailable (nobody
-  /// does), kTimeout, and what the method failed with.
+  /// Calls the handler of one of the object's methods. Errors: kUnavailable (there is
+  /// none), kTimeout, and what the method failed with.
   void execute(const std::string& url, const std::string& method, Value parameters,
                Done<Value> done);
   /// The same, or kTimeout "deadline" if the method has not started within `time`.
   void execute_within(Duration time, const std::string& url, const std::string& method,
                       Value parameters, Done<Value> done);
-  /// Tells everybody else who follows the object. kUnavailable where it is not followed here now.
+  /// Sends an event to the other subscribers. Errors: kUnavailable without a subscription.
   void send_event(const std::string& url, const std::string& name, Value value, Done<void> done);
 
   /// Sends `describe` or `inspect`, once the object is at the host.

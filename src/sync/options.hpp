@@ -16,7 +16,7 @@ struct SyncerHooks {
   std::function<void(const bus::Invitation&)> on_invitation;
   /// Somebody would like this identity to own an object.
   std::function<void(const bus::Offer&)> on_offer;
-  /// Whoever this identity invited, or offered an object, said no. Told at every connection until
+  /// An invitation or offer of this identity was declined. Called at each connection until
   /// heard() is called.
   std::function<void(const bus::Declined&)> on_declined;
   /// A local write was refused; the object was rebuilt without it.

@@ -164,7 +164,7 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   if (store_) store_->note_subject(session_.link().subject());
   if (options_.hooks.on_connection) options_.hooks.on_connection(nullptr);
   session_.requests().on_up();
-  // Subscribing calls nobody back, so the replicas stay as they are.
+  // Subscribing runs no callback, so the replicas stay as they are.
   for (const auto& replica : copies_.replicas()) replica->on_up();
   lists_.on_up();
   local_.requests().on_up();

@@ -57,7 +57,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Its calls fail at once while the host is out of reach: kUnavailable "offline".
   Transfers& transfers() { return transfers_; }
   /// Events, presence and questions of an object. `url` is canonical; it need not be followed yet.
-  /// Where nobody listens, answers or shows themselves it goes with the object's copy.
+  /// Without listeners, handlers or presence, it ends with the object's copy.
   Talk& talk(const std::string& url);
 
   /// From here on, `trace` hears of the messages; an empty one ends that.

@@ -27,7 +27,7 @@ void Talks::rename(const std::string& from, const std::string& to) {
   moved->rename(to);
 }
 
-/// Once nobody uses it. Those that were still in use when their object ended are looked at again.
+/// Drops the talk once it is unused, and those that were still in use when their object ended.
 void Talks::forget(const std::string& url) {
   left_talks_.insert(url);
   std::erase_if(left_talks_, [this](const std::string& left) {

@@ -227,7 +227,7 @@ void Copies::once_shared(const std::string& typed, Done<void> then) {
   const auto known = find(typed);
   if (!known || known->confirmed()) return then({});
   if (known->resolver().held()) return session_.fail_later(then, *known->resolver().held());
-  // If it has ended, whoever made it was told that it cannot be.
+  // If it has ended, its create() has reported why.
   const auto again = [=, this] {
     known->ended() ? then(*known->ended()) : once_shared(typed, then);
   };
@@ -402,7 +402,7 @@ void Copies::remove_at_hub(const std::string& url, const Done<void>& done) {
     return save(done);
   }
   const Done<void> deleted = [known, done](const Result<void>& result) {
-    // Whoever asked may create another one at once. The copy goes also if the host has no such
+    // The caller may create another one at once. The copy goes also if the host has no such
     // object.
     if (known && (result.ok() || result.error().code() == Code::kNotFound))
       known->end(deleted_error(known->url()));

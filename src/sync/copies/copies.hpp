@@ -114,7 +114,7 @@ class Copies {
   void when_usable(const std::string& typed, Purpose purpose,
                    const std::function<void(const std::string& url)>& then, const Fail& fail);
   /// Calls back once an object that has begun here is at the host, or at once. It fails if another
-  /// object has its URL, as long as nobody has decided.
+  /// object has its URL, until the program has resolved that conflict.
   void once_shared(const std::string& typed, Done<void> then);
   /// Waits until an object is the same here and at the host. With `seq`, the copy needs only the
   /// updates up to that number. Errors: kUnavailable, at once, if the host is out of reach;
@@ -131,7 +131,7 @@ class Copies {
               Done<Object> done);
   /// The same from a document (update v1).
   void create_from(const std::string& typed, Bytes state, CreateRequest request, Done<Object> done);
-  /// Gets a live copy; the same one for everybody who asks. It has the paths `only`
+  /// Gets a live copy; the same one for every caller. It has the paths `only`
   /// (access/sight.hpp), unless the host is out of reach. Errors: kNotFound, kDenied, kGone,
   /// kMalformed.
   void subscribe(const std::string& typed, Done<Object> done, const Value& only = {});

@@ -18,7 +18,7 @@
 namespace syncline::sync {
 namespace {
 
-/// Data objects write no formats, and what a copy writes by itself nobody would send.
+/// Formats are not cleaned up: data objects write none, and those edits would never be sent.
 std::unique_ptr<crdt::Doc> make_doc(Random& random) {
   return std::make_unique<crdt::Doc>(
       crdt::DocOptions{.client = object::draw_client_id(random), .cleanup = false});
@@ -167,7 +167,7 @@ void Copies::create_stored(std::unique_ptr<crdt::Doc> doc, bus::Create create, D
   if (!link.up() && link.tried()) create_offline(url);
 }
 
-/// Nobody answers now, so the object begins as a local one.
+/// The hub does not answer now, so the object begins as a local one.
 void Copies::create_offline(const std::string& url) {
   const std::unique_ptr<Creating> creating = take_creating(url);
   if (!creating) return;
