@@ -12,7 +12,7 @@ namespace syncline::c {
 struct JsonForm {
   bool is_exact = false;
   /// Set unless `is_exact`.
-  std::shared_ptr<ShownBytes> shown;
+  std::shared_ptr<ShownKinds> shown;
 
   /// Throws as parsed(), and kMalformed for an invalid tag.
   Value read(const char* json, const char* name = "json") const {

@@ -101,7 +101,7 @@ int syncline_new(const char* options, const syncline_callback* token, syncline_s
     Options given(options);
     JsonForm form;
     given.read("exact_values", form.is_exact);
-    if (!form.is_exact) form.shown = std::make_shared<ShownBytes>();
+    if (!form.is_exact) form.shown = std::make_shared<ShownKinds>();
     SyncerOptions chosen = syncer_options(std::move(given));
     if (receiver)
       chosen.async_token = [receiver](const TokenRequest& asked) {

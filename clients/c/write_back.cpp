@@ -32,8 +32,12 @@ std::optional<Value::Binary> bytes_shown_as(const Value& value) {
   return bytes;
 }
 
-std::size_t hash_of(const Value::Binary& bytes) {
-  return std::hash<std::string_view>()(text_of(bytes));
+std::size_t hash_of(std::string_view name, const Value::Binary& bytes) {
+  return std::hash<std::string>()(std::string(name) + '\0' + std::string(text_of(bytes)));
+}
+
+std::size_t hash_of(std::string_view name, double number) {
+  return std::hash<std::string_view>()(name) ^ std::hash<double>()(number);
 }
 
 class StoredKinds {
@@ -95,27 +99,41 @@ class StoredKinds {
 
 }  // namespace
 
-void ShownBytes::note(const Value& shown) {
+void ShownKinds::note(const Value& shown, std::string_view name) {
+  const bool is_integer = shown.kind() == Value::Kind::kBigInt;
   if (shown.is_array()) {
-    for (const Value& item : shown.items()) note(item);
+    for (const Value& item : shown.items()) note(item, name);
   } else if (shown.is_object()) {
-    for (const auto& [key, member] : shown.members()) note(member);
-  } else if (shown.kind() == Value::Kind::kBinary) {
+    for (const auto& [key, member] : shown.members()) note(member, key);
+  } else if (!name.empty() && (is_integer || shown.kind() == Value::Kind::kBinary)) {
     const std::lock_guard lock(mutex_);
     if (hashes_.size() == kGeneration) older_hashes_ = std::exchange(hashes_, {});
-    hashes_.insert(hash_of(shown.binary()));
+    hashes_.insert(is_integer ? hash_of(name, static_cast<double>(shown.bigint().value))
+                              : hash_of(name, shown.binary()));
+    has_any_ = true;
   }
 }
 
-void ShownBytes::restore(Value& given) {
-  if (std::optional<Value::Binary> bytes = bytes_shown_as(given)) {
-    const std::size_t hash = hash_of(*bytes);
-    const std::lock_guard lock(mutex_);
-    if (hashes_.contains(hash) || older_hashes_.contains(hash)) given = *std::move(bytes);
+bool ShownKinds::has(std::size_t hash) {
+  const std::lock_guard lock(mutex_);
+  return hashes_.contains(hash) || older_hashes_.contains(hash);
+}
+
+void ShownKinds::restore(Value& given, std::string_view name) {
+  if (!has_any_) return;
+  std::optional<Value::Binary> bytes =
+      given == Value::object() ? Value::Binary() : bytes_shown_as(given);
+  if (bytes && has(hash_of(name, *bytes))) {
+    given = *std::move(bytes);
   } else if (given.is_array()) {
-    for (Value& item : given.items()) restore(item);
+    // A list holds no 64-bit integer.
+    for (Value& item : given.items())
+      if (!item.is_number()) restore(item, name);
   } else if (given.is_object()) {
-    for (auto& [key, member] : given.members()) restore(member);
+    for (auto& [key, member] : given.members()) restore(member, key);
+  } else if (given.is_number() && std::abs(given.number()) < kRoundedFrom &&
+             has(hash_of(name, given.number()))) {
+    given = Value::BigInt{static_cast<std::int64_t>(given.number())};
   }
 }
 

@@ -214,9 +214,10 @@ TEST_F(CApi, AWriteBackKeepsTheKindsOfValuesThatHaveMovedOrChanged) {
   EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
 }
 
-TEST_F(CApi, BytesThatTheProgramHasReadStayBytesInAnotherPlace) {
+TEST_F(CApi, ARecordKeepsItsKindsInAnotherPlace) {
   start_bob({{"exact_values", true}});
-  const Json record = R"({"key": {"$bytes": "AAH/"}})"_json;
+  const Json record =
+      R"({"key": {"$bytes": "AQ=="}, "none": {"$bytes": ""}, "n": {"$bigint": "5"}})"_json;
   ok(syncline_set, copy, "/keys",
      Json({{"new", {record}}, {"used", Json::array()}}).dump().c_str());
   ok(syncline_flush, bob, nullptr);
@@ -226,11 +227,11 @@ TEST_F(CApi, BytesThatTheProgramHasReadStayBytesInAnotherPlace) {
   ok(syncline_remove, board, "/keys/new");
   ok(syncline_insert, board, "/keys/used", SYNCLINE_END, plain.c_str());
   ok(syncline_set, board, "/keys/last", plain.c_str());
-  ok(syncline_set, board, "/keys/votes", R"({"0": 9})");
+  ok(syncline_set, board, "/keys/votes", R"({"0": 1})");
   ok(syncline_flush, ann, nullptr);
   asks(0, bob, copy, "catch_up");
   EXPECT_EQ(ok(syncline_get, copy, "/keys"),
-            Json({{"used", {record}}, {"last", record}, {"votes", {{"0", 9}}}}));
+            Json({{"used", {record}}, {"last", record}, {"votes", {{"0", 1}}}}));
 }
 
 TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
