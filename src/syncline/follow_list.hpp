@@ -18,7 +18,8 @@ struct detail::ListState {
 };
 
 /// Calls `observer`, as a callback of the syncer, with each state of the list, until the handle
-/// ends. Throws kMalformed for invalid options.
+/// ends. A wipe calls it with an empty list, on the thread that wipes. Throws kMalformed for
+/// invalid options.
 Handle follow_list(Syncer& syncer, const std::string& glob, const WatchListOptions& options,
                    std::function<void(const detail::ListState&)> observer);
 

@@ -132,8 +132,15 @@ Handle follow_list(Syncer& syncer, const std::string& glob, const WatchListOptio
     call_contained(
         [&] { observer({shown.result(), shown.error, shown.is_confirmed, shown.shown().kept}); });
   });
-  return Handle([runtime, list = std::move(list)]() mutable {
+  Handle wiping = syncer.impl_->wipes.add(runtime, [weak = std::weak_ptr(list)] {
+    const auto shown = weak.lock();
+    if (!shown) return;
+    shown->cached = sync::WatchedList::Shown{};
+    shown->on_change();
+  });
+  return Handle([runtime, list = std::move(list), wiping = nest(std::move(wiping))]() mutable {
     const Executor::Guard ending = runtime->enter();
+    wiping->reset();
     list.reset();
   });
 }

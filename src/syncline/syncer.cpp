@@ -383,6 +383,7 @@ void Syncer::Impl::wipe() {
   if (is_stopped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");
   (void)stop();
   runtime->note_wipe();
+  runtime->locked([this] { wipes.call(); });
   if (!data_file_.empty()) adapters::wipe_database(data_file_).or_throw();
 }
 

@@ -138,6 +138,7 @@ class Syncer::Impl {
   Callbacks<const Error&> throttles;
   Callbacks<const ConnectionStatus&> connection_changes;
   Callbacks<const SyncStatus&> status_counts;
+  Callbacks<> wipes;
   /// Nullopt until the first attempt to connect has ended.
   std::optional<ConnectionStatus> connection;
   /// Set before `syncer` is destroyed, so that the callbacks which that runs cannot reach it.

@@ -40,6 +40,14 @@ TEST_F(CApi, AListIsReadOnceOrWatched) {
   EXPECT_EQ(list.drops, 2);
 }
 
+TEST_F(CApi, AWipeEmptiesAWatchedList) {
+  Recorder& list = recorder();
+  ok(syncline_watch_list, bob, "**", nullptr, &list.callback, &list.listener);
+  EXPECT_EQ(next(list)["entries"].size(), 1U);
+  ok(syncline_wipe, bob);
+  EXPECT_EQ(list.last["entries"], Json::array());
+}
+
 TEST_F(CApi, ADeviceCatchesUpAndClaimsAJobOnce) {
   ok(syncline_set, board, "/worker", "null");
   EXPECT_EQ(asks(0, ann, nullptr, "flush"), nullptr);
