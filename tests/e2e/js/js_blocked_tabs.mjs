@@ -78,10 +78,11 @@ for (const hold of [{ mode: "readwrite" }, { lock: "syncline://storage/users" }]
       board.value.list.push("online");
       (await client.create(made, { list: ["first"] }, { access: "open" })).value.list.push("online");
       const list = await client.watchList(made);
-      await client.flush();
-      return [board.toJSON().list, list.entries.length];
+      // It sends what is in memory, but cannot tell what the storage has.
+      const { code } = await client.flush().catch((error) => error);
+      return [board.toJSON().list, list.entries.length, code];
     }, board.url, made);
-    assert.deepEqual(seen, [["first", "online"], 1]);
+    assert.deepEqual(seen, [["first", "online"], 1, 500]);
     assert.deepEqual(await listAt(made), ["first", "online"]);
     assert.equal(await hasReported(second), true);
     assert.deepEqual(await Promise.all([second.run((client) => client.save()), second.run((client) => client.signOut())]), [500, 500]);
