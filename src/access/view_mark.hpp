@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "crdt/id.hpp"
 
@@ -28,6 +29,11 @@ constexpr bool is_view_mark(crdt::ClientId client, crdt::Clock end) {
 
 /// Whether the view may have selected paths, which the lowest bit of its mark says.
 constexpr bool has_selection(ViewMark view) { return view % 2 == 1; }
+
+/// Returns the short form of a mark that a stamp has, or nothing for the whole object.
+constexpr std::optional<std::uint64_t> view_number(ViewMark view) {
+  return view == kWholeView ? std::nullopt : std::optional<std::uint64_t>(view - kFirstViewMark);
+}
 
 /// Returns the view of a copy that has both.
 constexpr ViewMark joined_views(ViewMark one, ViewMark other) {

@@ -78,6 +78,8 @@ struct Create {
   Bytes state;             ///< update v1; empty: an empty object
   std::vector<std::string> invite;
   bool durable = true;
+  /// Not on the wire. The session dates its creations in their order; 0 leaves that to the table.
+  std::int64_t created_ms = 0;
 };
 struct Invite {
   RequestId request = 0;
@@ -321,6 +323,8 @@ struct WatchList {
   std::vector<std::string> only;
   /// Those of a query (query/query.hpp), or `resize`; null for a plain list.
   Value options = {};
+  /// Not on the wire. Whether the session's `hello` has asked for stamps (stamp.hpp).
+  bool takes_stamps = false;
 };
 /// The member of WatchList::options that asks to change only the limit of the open list.
 inline constexpr const char* kResizeOption = "resize";

@@ -369,6 +369,8 @@ Bytes encode_envelope(const bus::Message& message) {
     bus_only_fields(out, body);
     write_appendix(out, body);
     if (has_app_version(body)) out(message.app_version);
+    if (const auto* create = std::get_if<bus::Create>(&body))
+      out(static_cast<std::uint64_t>(create->created_ms));
   }
   return out.writer.take();
 }
@@ -378,6 +380,8 @@ Result<bus::Message> decode_envelope(ByteView bytes) {
   auto message = in.next<bus::Message>();
   message.body = read_body(in, message.to);
   if (has_app_version(message.body) && !in.reader.at_end()) in(message.app_version);
+  if (auto* create = std::get_if<bus::Create>(&message.body); create && !in.reader.at_end())
+    create->created_ms = static_cast<std::int64_t>(in.next<std::uint64_t>());
   if (in.reader.failed()) return in.reader.error();
   return message;
 }

@@ -15,6 +15,7 @@
 #include "bus/creation_access.hpp"
 #include "bus/grants.hpp"
 #include "bus/maintenance.hpp"
+#include "bus/stamp.hpp"
 #include "bus/tenants.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
@@ -212,6 +213,7 @@ void SyncApiSession::greet(bus::Body body) {
   greeted_ = true;
   takes_pieces_ = std::ranges::find(hello->features, bus::kPieces) != hello->features.end();
   takes_deadlines_ = std::ranges::find(hello->features, bus::kDeadlines) != hello->features.end();
+  takes_stamps_ = std::ranges::count(hello->features, bus::kStamps) > 0;
   takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
   takes_warnings_ = std::ranges::find(hello->features, bus::kWarnings) != hello->features.end();
   takes_read_paths_ = std::ranges::find(hello->features, bus::kReadPaths) != hello->features.end();
@@ -277,14 +279,14 @@ void SyncApiSession::welcome(bus::RequestId request) {
   if (takes_deadlines_) limits.set("time_ms", ports_.clock.wall_ms());
   if (who_.token != nullptr && who_.token->grants != access::grants_of(who_.proof))
     limits.set("grants", access::write_grants(who_.token->grants));
-  send(bus::Welcome{
-      .request = request,
-      .identity = who_.identity,
-      .session = name_,
-      .limits = std::move(limits),
-      .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
-                   std::string(bus::kTentative), std::string(bus::kPartial),
-                   std::string(bus::kWhole), std::string(bus::kMoves), bus::release_feature()}});
+  send(bus::Welcome{.request = request,
+                    .identity = who_.identity,
+                    .session = name_,
+                    .limits = std::move(limits),
+                    .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
+                                 std::string(bus::kTentative), std::string(bus::kPartial),
+                                 std::string(bus::kWhole), std::string(bus::kMoves),
+                                 std::string(bus::kStamps), bus::release_feature()}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {
@@ -297,6 +299,8 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
           access::complete_new_rules(bus::rules_in(message.access), who_.token != nullptr);
+          message.created_ms = last_created_ms_ =
+              std::max(ports_.clock.wall_ms(), last_created_ms_ + 1);
           ask_object(std::move(body), Asked::Kind::kFollow);
         } else if constexpr (bus::ObjectRequest<M>) {
           if constexpr (std::is_same_v<M, bus::SetAccess>) access::add_version(message.access);
@@ -305,6 +309,7 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           ask(std::string(bus::kRooms), Asked::Kind::kOther, std::move(body));
         } else if constexpr (std::is_same_v<M, bus::WatchList>) {
           has_lists_ = true;
+          message.takes_stamps = takes_stamps_;
           ask(std::string(bus::kLists), Asked::Kind::kOther, std::move(body));
         } else if constexpr (std::is_same_v<M, bus::UnwatchList>) {
           post(std::string(bus::kLists), std::move(body));

@@ -126,6 +126,8 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   bool takes_pieces_ = false;
   bool takes_deadlines_ = false;
   bool takes_partial_ = false;
+  bool takes_stamps_ = false;
+  std::int64_t last_created_ms_ = 0;
   std::uint64_t app_version_ = 0;
   bool takes_warnings_ = false;
   bool takes_read_paths_ = false;

@@ -463,6 +463,8 @@ bool RoomTable::create(const bus::Message& message, Result<room::Creation> creat
     return false;
   }
   stored::Head head = room::new_head(std::move(creation->head), message.to, base_seq, ports_);
+  if (const std::int64_t time_ms = std::get<bus::Create>(message.body).created_ms)
+    head.created_ms = time_ms;
   if (tombstone != nullptr) head.succeed(*tombstone);
   stored::ObjectState state = stored::make_state(std::move(head), ports_.random, ports_.memory);
   state.set_tenant(tenant);

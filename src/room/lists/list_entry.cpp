@@ -4,9 +4,11 @@
 #include <vector>
 
 #include "access/decide.hpp"
+#include "bus/stamp.hpp"
 #include "room/request_copy.hpp"
 #include "room/services.hpp"
 #include "room/write/edits.hpp"
+#include "room/write/precondition.hpp"
 
 namespace syncline::room {
 
@@ -56,12 +58,18 @@ Result<Value> about_for_list(const RoomServices& room, const bus::Message& messa
   return std::move(listed.front().about);
 }
 
+void add_stamp(Value& about, const stored::ObjectState& state, const access::Sight* whole) {
+  about.set("stamp", bus::stamp_of(version_of(state), access::view_number(access::mark_of(whole))));
+  about.set("changed_ms", state.changed_ms > 0 ? Value(state.changed_ms) : Value());
+}
+
 void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only) {
   Result<access::Selection> selection =
       access::parse_selection(only.is_null() ? Value::array() : only);
   if (!selection.ok()) return room.refuse(message, selection.error());
   Result<Value> listed = about_for_list(room, message);
   if (!listed.ok()) return room.refuse(message, listed.error());
+  add_stamp(*listed, room.state, room.gate.sight(message.identity, message.token.get(), {}).get());
   const bool selects = !(*selection)->empty();
   room.jobs.run(
       selects && room.jobs.is_large(), message,

@@ -4,8 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "access/sight.hpp"
 #include "room/ports.hpp"
-#include "stored/head.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 
@@ -28,6 +29,9 @@ inline bool asks_for_list_entry(const bus::Message& message) {
 /// Returns what a list has about the room's object. Error: kNotFound if no list of the sender of
 /// `message` shows it.
 Result<Value> about_for_list(const RoomServices& room, const bus::Message& message);
+
+/// Adds the members `stamp` and `changed_ms`. `whole` is the caller's sight without a selection.
+void add_stamp(Value& about, const stored::ObjectState& state, const access::Sight* whole);
 
 /// Error: kTooLarge if `value`, which is of the object at `url`, is too much for an entry.
 Result<void> check_entry_size(const std::string& url, const Result<Value>& value);

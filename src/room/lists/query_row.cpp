@@ -54,11 +54,9 @@ Result<RowReading> reading_of(const RoomServices& room, const bus::Message& mess
   const Value* const expected = request.find("sight");
   reading.is_shared = expected != nullptr && !room.state.head.parent &&
                       *expected == Value(whole ? whole->key() : Bytes());
-  if (reading.query.has_versions) {
-    reading.about.set("version", version_of(room.state));
-    reading.about.set("changed_ms",
-                      room.state.changed_ms > 0 ? Value(room.state.changed_ms) : Value());
-  }
+  if (reading.query.has_versions) reading.about.set("version", version_of(room.state));
+  if (reading.has_entry || reading.query.has_versions)
+    add_stamp(reading.about, room.state, whole.get());
   return reading;
 }
 

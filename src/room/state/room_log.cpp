@@ -22,7 +22,8 @@ void RoomLog::append_update(Bytes update, const std::string& author, stored::Mem
                             std::shared_ptr<const stored::MaskedUpdates> masked) {
   state_.next_seq(ports_.random);
   ++state_.unfolded_updates;
-  state_.changed_ms = ports_.clock.wall_ms();
+  // A burst of creations is dated ahead of the clock.
+  state_.changed_ms = std::max(ports_.clock.wall_ms(), state_.head.created_ms);
   const std::size_t bytes = update.size();
   std::vector<storage::Record> records;
   if (state_.head.durable) {

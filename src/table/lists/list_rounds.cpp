@@ -113,12 +113,22 @@ void ListRounds::finish_round(Duration pause) {
   });
 }
 
-SharedBytes ListRounds::keep(const Value& about) const {
+SharedBytes ListRounds::keep(Value about) const {
+  // REST and clients of 0.7 get neither.
+  if (!request().takes_stamps)
+    std::erase_if(about.members(), [has_versions = about.find("version") !=
+                                                   nullptr](const Value::Member& member) {
+      return member.first == "stamp" || (member.first == "changed_ms" && !has_versions);
+    });
   encoding::Writer writer;
   writer.any(about);
   Bytes bytes = writer.take();
   if (hooks_.session_bytes->entries + bytes.size() > kListBytesPerSession) {
+    // A kept list needs no more than these to fetch the object.
     Value failed = Value::object();
+    if (about.find("stamp") != nullptr)
+      for (const char* const name : {"stamp", "created_ms", "changed_ms"})
+        failed.set(name, about[name]);
     room::set_entry_error(failed,
                           {Code::kTooLarge, "the live lists of this connection exceed " +
                                                 std::to_string(kListBytesPerSession) + " bytes"});

@@ -87,7 +87,7 @@ class ListRounds {
   std::size_t limit() const { return limit_; }
   bool is_answered() const { return is_answered_; }
   /// Encodes an entry, and counts it while it is kept. One that does not fit becomes an error.
-  SharedBytes keep(const Value& about) const;
+  SharedBytes keep(Value about) const;
   /// What the caller has.
   const std::map<std::string, SharedBytes>& sent() const { return sent_; }
   /// Adds an entry to the next message, unless the caller has it. Null removes it.
