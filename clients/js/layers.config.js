@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 const LAYERS = [
   "base",
   "protocol",
-  "query",
   "document",
+  "query",
   "writing",
   "view",
   "queue",

@@ -12,6 +12,7 @@ const READ_BY_TESTS = [
   "busy",
   "confirmed",
   "forbidding",
+  "finds",
   "frozen",
   "isAt",
   "isValid",
@@ -26,6 +27,7 @@ const READ_BY_TESTS = [
   "rewind",
   "runsIn",
   "takeBack",
+  "use",
   "watchers",
   "wire",
 ];

@@ -60,12 +60,14 @@ syncline_e2e(hub cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
 set_property(TEST e2e.open_editors APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 
 syncline_e2e(js
-  attached_files js_blocked_tabs js_browser_storage js_client js_compaction js_creations js_duplicates js_editor_document
+  attached_files device_model device_upgrade device_writes
+  js_blocked_tabs js_browser_storage js_client js_compaction js_creations js_duplicates js_editor_document
   js_editor_pages js_editor_rebuilds js_edits js_flat js_foresight js_frameworks js_full_storage js_hooks js_indexeddb
   js_input js_intent js_lost_acks js_lost_grants js_lost_objects js_media js_moves js_offline js_page_presence
   js_react js_react_18 js_recovery_cost js_refill js_reloads js_resume js_rewind js_second_rebuild js_server_rendering
   js_sessions js_shut_out js_sign_out js_storage_faults js_storages js_stored_edits js_table js_tabs js_tentative js_todo
   js_true_results js_typing js_values js_views local_lists sync_status)
+set_property(TEST e2e.device_model APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1 SYNCLINE_SEEDS=12)
 syncline_e2e(js js_kanban ARGS ${PROJECT_SOURCE_DIR}/build/python/bin/python)
 set_property(TEST e2e.js_kanban APPEND PROPERTY FIXTURES_REQUIRED client_python)
 set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site)

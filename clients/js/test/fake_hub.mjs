@@ -243,6 +243,9 @@ export class FakeHub {
     if (!room) return this.refuse(session, message, 404, "not_found");
     session.send({ type: "value", request: message.request, value: room.doc.getMap("data").toJSON() });
   }
+  describe(session, { request, url }) {
+    session.send({ type: "value", request, value: { seq: this.rooms.get(url).seq } });
+  }
   /** Asks everybody who is there. */
   ask(url, action) {
     for (const [session, channel] of this.rooms.get(url).members) {

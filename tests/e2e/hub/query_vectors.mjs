@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { fold } from "../../../clients/js/dist/query/folding.js";
-import { comparisonOf } from "../../../clients/js/dist/query/order.js";
+import { sorted } from "../../../clients/js/dist/query/order.js";
+import { Search } from "../../../clients/js/dist/query/search.js";
 import { filterOf } from "../../../clients/js/dist/query/where.js";
 import { holds } from "./queries/model.mjs";
 
@@ -14,7 +15,11 @@ test("folding", () => {
 });
 
 test("order", () => {
-  for (const { order, entries, expected } of vectors.order) assert.equal([...entries].sort(comparisonOf(order)).map(({ url }) => url).join(" "), expected);
+  for (const { order, entries, expected } of vectors.order) assert.equal(sorted(entries, order).map(({ url }) => url).join(" "), expected);
+});
+
+test("searches", () => {
+  for (const [search, texts, isFound] of vectors.searches) assert.equal(Search.of(search, [])?.finds({ texts }) ?? true, isFound, search);
 });
 
 test("conditions", () => {

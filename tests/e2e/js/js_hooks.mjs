@@ -213,7 +213,7 @@ test("a storage keeps the pages of 32 lists", async () => {
   const dave = new Syncer({ url: hub.url, identity: "hyperty://example.org/dave", WebSocket, storage });
   for (let count = 0; count < 40; count++) (await dave.watchList(`${unique()}/*`)).close();
   await dave.save();
-  const { size } = await storage.read("syncline://storage/list-heads");
+  const { size } = await storage.read("syncline://storage/stored-lists");
   await dave.close();
   assert.equal(size, 32);
 });

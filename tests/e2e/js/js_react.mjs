@@ -154,7 +154,7 @@ test("without a gracePeriod, a copy has the paths of the mounted components", as
   const keys = () => Object.keys(seen.object?.value ?? {}).sort().join();
   await becomes(keys, "card,title");
   // The default grace period would end by itself, so the check is what the hub is asked for.
-  const subscribe = t.mock.method(alice, "subscribe");
+  const subscribe = t.mock.method(alice.holds, "use");
   for (const [path, key] of [["/title", "title"], ["/card", "card"]]) {
     page.render(app(path));
     await pause();

@@ -4,8 +4,6 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import "fake-indexeddb/auto";
 import { indexedDbStorage } from "@syncline/client";
-import FakeTimers from "@sinonjs/fake-timers";
-import { decode } from "../../../clients/js/dist/protocol/codec.js";
 import { Chance } from "../../property/support.mjs";
 import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
@@ -101,11 +99,11 @@ test("a kept copy follows the hub, and goes with its entry or its list", async (
   assert.deepEqual(titles(await ann.watchList(`${folder}/*`, { only: ["/title"] })), ["Roof"]);
 });
 
-test("an object is kept although its entry's value is too large", async (t) => {
+test("a kept object has its values, although they are too large for the hub's entry", async (t) => {
   const folder = unique();
   const [{ url }] = await createAll(folder, [{ title: "x".repeat(100_000) }]);
   const ann = tab(t, unique());
-  assert.equal((await keepAll(ann, folder, 1)).entries[0].error.code, 413);
+  assert.equal((await keepAll(ann, folder, 1)).entries[0].value.title.length, 100_000);
   await ann.goOffline();
   assert.equal((await ann.subscribe(url)).value.title.length, 100_000);
 });
@@ -151,31 +149,4 @@ test("a stored deletion blocks its URL until it is sent", async (t) => {
   await ann.goOnline();
   await ann.create(url, { title: "New roof" }, { access: ACCESS });
   assert.deepEqual(await alice.read(url), { title: "New roof" });
-});
-
-test("an entry that shows the user's copy returns to the hub's only 2 s after the copy's last change", async (t) => {
-  const folder = unique();
-  const [roof] = await createAll(folder, [{ title: "Roof" }]);
-  const ann = offlineSyncer(hub, "ann");
-  t.after(() => ann.close());
-  await ann.goOnline();
-  const copy = await ann.subscribe(roof.url);
-  const list = await ann.watchList(`${folder}/*`, { only: ["/title"] });
-  // From here on, the hub's entry is late.
-  const { onmessage } = ann.socket;
-  ann.socket.onmessage = (event) => /^(list|query)_changed$/.test(decode(new Uint8Array(event.data)).type) || onmessage(event);
-  const clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout"], shouldClearNativeTimers: true });
-  try {
-    copy.value.note = "Leaks";
-    await ann.flush();
-    await clock.tickAsync(1500);
-    roof.value.title = "New roof";
-    await list.once("changed");
-    await clock.tickAsync(1500);
-    assert.deepEqual(titles(list), ["New roof"]);
-    await clock.tickAsync(1000);
-    assert.deepEqual(titles(list), ["Roof"]);
-  } finally {
-    clock.uninstall();
-  }
 });

@@ -43,9 +43,11 @@ class Tab {
     const { syncer } = this;
     switch (op) {
       case "start":
-        return void (this.list = await syncer.watchList(more.glob, { only: ["/title"], keep: true }));
+        return void (this.list = await syncer.watchList(more.glob, { only: ["/title", "/done"], keep: true }));
       case "list":
         return { titles: this.list.entries.map(({ value }) => value.title), kept: this.list.kept };
+      case "done":
+        return this.list.entries.find((entry) => entry.url === url)?.value.done;
       case "create":
         await syncer.create(url, { title: more.title }, { access: more.access });
         return syncer.save();
@@ -90,6 +92,8 @@ class Tab {
 
 /** Up to two tabs on one storage. The first gets the requests. */
 export class BrowserDevice {
+  /** It also answers "done", with that value of an entry of its list. */
+  showsDone = true;
   #disk = new Disk();
   #tabs = [];
 

@@ -53,7 +53,7 @@ export class WorkspaceRun {
     const name = chance.weighted([
       [6, "attach"], [3, "edit"], [2, "create"], [3, "remove"], [2, "close"], [1, "cancel"],
       [4, "goOffline"], [2, "goOnline"], [2, "pause"], [3, "kill"], [2, "switchTab"], [1, "signOut"], [1, "audit"],
-      [2, "revoke"], [1, "grant"], [1, "deleteAtHub"], [1, "replaceAtHub"],
+      [2, "revoke"], [1, "grant"], [1, "deleteAtHub"], [1, "replaceAtHub"], [this.device.showsDone ? 2 : 0, "writeAfterRead"],
     ]);
     const card = chance.pick(this.cards);
     this.script.push(`${name} ${card.url.split("/").at(-1)}`);
@@ -99,6 +99,22 @@ export class WorkspaceRun {
 
   edit(card, token) {
     return this.work("edit", "set", card, { token });
+  }
+
+  /** Bob closes a card and Alice reopens it. Once his list shows that, he closes it again, which his earlier copy would ignore. */
+  async writeAfterRead(card) {
+    await this.audit();
+    if (!card.known) return;
+    const { url } = card;
+    this.entries = this.entries.filter((entry) => entry.card !== card || entry.token !== "done");
+    await this.grant(card);
+    await this.attempt("set", { url, token: "done" });
+    await this.close(card);
+    await this.attempt("flush");
+    await this.owner.edit(url, [{ op: "set", pointer: "/done", value: false }]);
+    await until(async () => (await this.call("done", { url })) === false, "the reopened card in the list");
+    if (this.chance.chance(0.5)) this.goOffline();
+    await this.edit(card, "done");
   }
 
   async create() {

@@ -5,7 +5,7 @@ import { sqliteStorage } from "@syncline/client/sqlite-storage";
 import { openDatabaseSync } from "expo-sqlite";
 import { createElement } from "react";
 import { create } from "react-test-renderer";
-import { comparisonOf } from "./node_modules/@syncline/client/dist/query/order";
+import { sorted as inOrder } from "./node_modules/@syncline/client/dist/query/order";
 import { fold } from "./node_modules/@syncline/client/dist/query/folding";
 import { addPhoto, Photo } from "./Photo";
 
@@ -15,7 +15,7 @@ const bytesOf = (size) => new Uint8Array(size).map((_, at) => at % 251);
 
 export const lacks = () => ["Buffer", "crypto", "document", "TextDecoder"].filter((name) => !(name in globalThis));
 export const folded = (texts) => texts.map(fold);
-export const sorted = (order, entries) => entries.sort(comparisonOf(order)).map(({ url }) => url);
+export const sorted = (order, entries) => inOrder(entries, order).map(({ url }) => url);
 
 // ---- The guide's app
 

@@ -68,23 +68,11 @@ bool finds(const std::string& search, const std::vector<std::string>& texts) {
   return Search::parse(search).value().matches(words_of(texts));
 }
 
-TEST(Search, EachWordMustBeginAWord) {
-  EXPECT_TRUE(finds("LEA roo", {"The roof", "leaks"}));
-  EXPECT_FALSE(finds("oof", {"The roof"}));
-  EXPECT_FALSE(finds("roofleaks", {"roof", "leaks"}));
-  EXPECT_TRUE(finds("love 100 b", {"❤️love, $100 a_b"}));
-  EXPECT_TRUE(finds("हिन्", {"हिन्दी"}));
-  EXPECT_FALSE(finds("दी", {"हिन्दी"}));
-  EXPECT_TRUE(finds("?! \u0301", {}));
-}
-
-TEST(Search, ScriptsWithoutSpacesMatchAnywhere) {
-  EXPECT_TRUE(finds("京都 iphone", {"東京都のiPhoneの設定"}));
-  EXPECT_TRUE(finds("ｺｰﾋｰ", {"アイスコーヒー"}));
-  EXPECT_TRUE(finds("하", {"대한민국"}));
-  EXPECT_TRUE(finds("ไทย", {"ภาษาไทย"}));
-  EXPECT_FALSE(finds("東都", {"東京都"}));
-  EXPECT_FALSE(finds("東京", {"東、京"}));
+TEST(QueryVectors, Searches) {
+  for (const Value& vector : vectors("searches"))
+    EXPECT_EQ(finds(vector[0].string(), vector[1].as<std::vector<std::string>>()),
+              vector[2].as<bool>())
+        << vector;
 }
 
 TEST(Search, FindsAWordAtEveryOffset) {

@@ -1,12 +1,14 @@
 // Tracks the components that use each object. It has the paths that they all select, and stays open until their
 // grace periods have ended (docs/internals/decisions/0117-components-and-servers.md).
-import { closedError, logError, undisturbed } from "../base/error.js";
+import { closedError, undisturbed } from "../base/error.js";
 import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import { PATHS_MAX } from "../protocol/selection.js";
 import type { Only } from "../protocol/selection.js";
 import type { DataObject } from "../client/data_object.js";
-import type { OpenOptions, Syncer } from "../client/syncer.js";
+import { logFailure } from "../client/holds.js";
+import type { OpenOptions } from "../client/holds.js";
+import type { Syncer } from "../client/syncer.js";
 import { afterGrace, isInUse } from "./grace.js";
 import { whenShared } from "./sharing.js";
 
@@ -107,10 +109,7 @@ export class Lease {
 
   private add(user: User): void {
     const subscription = this.syncer.subscriptions.get(this.url);
-    if (subscription?.onOpen) {
-      subscription.onOpen = null;
-      subscription.keepOpen();
-    }
+    if (subscription) subscription.onNeeded = null;
     this.users.add(user);
     this.settleSoon();
   }
@@ -150,7 +149,7 @@ export class Lease {
       this.isPresent = false;
       endPresence(object);
     }
-    if (users.length === 0) return this.leaving.size > 0 ? this.linger() : void this.unsubscribe();
+    if (users.length === 0) return this.leaving.size > 0 ? this.linger() : this.end();
     const waiting = users.filter(({ state }) => state === OPENING);
     const isAsked =
       request &&
@@ -159,13 +158,13 @@ export class Lease {
     if (request ? !isAsked : waiting.length > 0) void this.open();
   }
 
-  /** A program that opens the object during the grace period takes it over. */
+  /** The grace period ends when the program needs the URL for another copy. */
   private linger(): void {
     const subscription = this.syncer.subscriptions.get(this.url);
     if (!subscription) return;
-    subscription.onOpen = (isReused) => {
+    subscription.onNeeded = () => {
       this.release();
-      if (!isReused) subscription.close().catch(logFailure);
+      subscription.release(this).catch(logFailure);
     };
   }
 
@@ -188,8 +187,10 @@ export class Lease {
     if (only) this.held = this.held?.filter((path) => only.includes(path)) ?? only;
     try {
       const object = await (creation
-        ? syncer.open<object>(url, { ...creation, only })
-        : syncer.subscribe<object>(url, { only }));
+        ? syncer.holds.open(url, { ...creation, only }, this)
+        : syncer.holds.use(url, { only }, this));
+      if (leases.get(syncer)!.get(url) !== this)
+        return void syncer.holds.releaseWhenSent(url, this, object);
       if (this.request !== request) return;
       this.unwatch();
       this.unwatch = object.on("ended", (error) => this.failed(error));
@@ -232,7 +233,7 @@ export class Lease {
 
   private release(): void {
     const subscription = this.syncer.subscriptions.get(this.url);
-    if (subscription) subscription.onOpen = null;
+    if (subscription) subscription.onNeeded = null;
     leases.get(this.syncer)!.delete(this.url);
     this.request = null;
     clearTimeout(this.retry);
@@ -241,21 +242,11 @@ export class Lease {
     this.endGracePeriods();
   }
 
-  /** Waits for the hub without a timeout, because an unmount must not drop offline edits. */
-  private async unsubscribe(): Promise<void> {
-    const { syncer, url, object } = this;
+  /** An unmount must not drop offline edits. */
+  private end(): void {
     this.release();
-    while (object && !object.ended && object.pending > 0)
-      await (object.waiting
-        ? Promise.race([object.once("waiting"), object.once("ended")])
-        : object.flushEdits().catch(() => {}));
-    if (leases.get(syncer)!.has(url) || object?.ended) return;
-    await syncer.unsubscribe(url).catch(logFailure);
+    void this.syncer.holds.releaseWhenSent(this.url, this, this.object);
   }
-}
-
-function logFailure(error: SynclineError): void {
-  if (error.reason !== "unavailable") logError(error);
 }
 
 /** Other clients see this one leave. The local state becomes that of a new copy, since y-protocols sets no field in a null state. */

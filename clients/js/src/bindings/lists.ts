@@ -3,7 +3,7 @@ import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import type { ListEntry, LiveList } from "../client/lists/live_list.js";
 import type { Syncer } from "../client/syncer.js";
-import { defaultLimit, exactJson } from "../query/list_request.js";
+import { DEFAULT_LIMIT, exactJson } from "../query/list_request.js";
 import type { WatchListOptions } from "../query/list_request.js";
 import { constant } from "./sources.js";
 import type { Source } from "./sources.js";
@@ -21,6 +21,8 @@ export interface ListState<T extends object> {
   error: SynclineError | null;
   /** Whether the list follows the hub now. Always set. */
   confirmed?: boolean;
+  /** Whether it shows all matches of its page, also offline. Always set. */
+  complete?: boolean;
   /** With the option `keep`: the number of entries whose stored copy is current. Always set. */
   kept?: number;
 }
@@ -32,6 +34,7 @@ export const LOADING: ListState<never> = {
   loading: true,
   error: null,
   confirmed: false,
+  complete: false,
   kept: 0,
 };
 
@@ -47,7 +50,8 @@ export function listKey(glob: string | null | undefined, options?: WatchListOpti
   const counted = Object.entries(options ?? {}).filter(
     ([name, value]) => name !== "limit" && name !== "search" && value !== undefined,
   );
-  return exactJson([glob, counted]);
+  // Without a limit, a kept list has all matches.
+  return exactJson([glob, counted, options?.keep === true && options.limit === undefined]);
 }
 
 /** A subscription keeps the list open. Without a glob, nothing is watched. */
@@ -69,8 +73,16 @@ export function listSource<T extends object>(
     let isOpening = false;
     let isOver = false;
     const show = (shown: Omit<ListState<T>, "loading">): void => {
-      const { entries, more, total = null, error, confirmed = false, kept = 0 } = shown;
-      state = { entries, more, total, error, confirmed, kept, loading: false };
+      const {
+        entries,
+        more,
+        total = null,
+        error,
+        confirmed = false,
+        complete = false,
+        kept = 0,
+      } = shown;
+      state = { entries, more, total, error, confirmed, complete, kept, loading: false };
       changed();
     };
     const opened = (watched: LiveList<T>): void => {
@@ -96,7 +108,7 @@ export function listSource<T extends object>(
     const reopen = (): void => {
       list?.close();
       list = undefined;
-      state = { ...state, loading: true, error: null, confirmed: false };
+      state = { ...state, loading: true, error: null, confirmed: false, complete: false };
       open();
       changed();
     };
@@ -106,7 +118,7 @@ export function listSource<T extends object>(
       if (Object.is(asked.limit, wanted.limit)) return;
       if (!list) return open();
       asked = wanted;
-      list.setLimit(wanted.limit ?? defaultLimit(options?.keep)).catch((error: SynclineError) => {
+      list.setLimit(wanted.limit ?? DEFAULT_LIMIT).catch((error: SynclineError) => {
         // The list itself reports a lost connection, and takes the limit with the next one.
         if (!isOver && !isTransient(error)) show({ ...state, error });
       });

@@ -18,6 +18,7 @@ export async function uploadAll(
   uploads: Map<string, () => Promise<void>>,
   offline: Session["offline"],
   timeout: number,
+  atOnce = COPIES_MAX,
 ): Promise<UploadResult> {
   const due = [...uploads].reverse();
   let cause: SynclineError | null = null;
@@ -42,7 +43,7 @@ export async function uploadAll(
         }
       };
       extend();
-      void Promise.all(Array.from({ length: COPIES_MAX }, work)).then(stop);
+      void Promise.all(Array.from({ length: atOnce }, work)).then(stop);
     }),
   );
   isOver = true;

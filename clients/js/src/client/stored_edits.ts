@@ -1,5 +1,6 @@
 // Sends the stored edits that no open copy has queued: those of closed objects, and those of other tabs.
 import { closedError, SynclineError } from "../base/error.js";
+import { AT_ONCE, pooled } from "../base/pool.js";
 import type { UnsentIndex } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
 import type { Wire } from "../replica/wire.js";
@@ -43,9 +44,7 @@ export class StoredEdits {
     const left = await this.urls(owners);
     if (left.length === 0) return;
     const failures = new Map<string, unknown>();
-    await Promise.all(
-      left.map((url) => this.send(url).catch((error: unknown) => failures.set(url, error))),
-    );
+    await pooled(left, (url) => this.send(url).catch((error: unknown) => failures.set(url, error)));
     if (failures.size === 0) return;
     if (this.session.state() === "closed") throw closedError();
     // A copy that has ended for good has turned its edits into rejected ones.
@@ -127,7 +126,7 @@ export class StoredEdits {
     };
     const uploads = new Map(urls.map((url) => [url, () => send(url)]));
     if (uploads.size > 0)
-      await uploadAll(uploads, (until) => this.session.offline(until), Infinity);
+      await uploadAll(uploads, (until) => this.session.offline(until), Infinity, AT_ONCE);
   }
 
   private wasDenied(url: string): boolean {

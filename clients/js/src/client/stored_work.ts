@@ -1,7 +1,6 @@
 // Finds the unsent and rejected work that earlier runs have left in the storage, and tries again while that fails.
 import type { SynclineError } from "../base/error.js";
 import { RETRY_PAUSE } from "../protocol/requests.js";
-import type { CopyNotes } from "../storage/copy_notes.js";
 import { isFailure, StorageFailure } from "../storage/store.js";
 import type { Store } from "../storage/store.js";
 import type { Subscriptions } from "./subscriptions.js";
@@ -20,10 +19,10 @@ export class StoredWork {
   constructor(
     private readonly store: Store | null,
     private readonly copies: Subscriptions,
-    private readonly notes: CopyNotes,
+    private readonly readLists: () => void,
   ) {}
 
-  /** Opens the objects with stored edits, and reads the rejected edits and the stored requests. */
+  /** Finds the objects with stored edits, and reads the rejected edits and the stored requests. */
   search(): void {
     if (this.isClosed) return;
     clearTimeout(this.retry);
@@ -64,7 +63,7 @@ export class StoredWork {
 
   /** Copies that were opened meanwhile lack their stored edits. */
   private catchUp(): void {
-    void this.notes.load();
+    this.readLists();
     this.copies.flush().catch(() => {});
   }
 

@@ -1,12 +1,14 @@
 // The life of one local copy: opening it from the hub or the storage, and closing it.
 import { SynclineError } from "../base/error.js";
 import { atMost } from "../protocol/requests.js";
+import { PATHS_MAX } from "../protocol/selection.js";
 import type { Only } from "../protocol/selection.js";
 import { openRoomError } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
 import { StorageFailure } from "../storage/store.js";
 import type { AttachmentOwner } from "../replica/attachment.js";
 import { PendingDeletion } from "../replica/pending_deletion.js";
+import type { CreationOrder } from "./creation_order.js";
 import type { DataObject } from "./data_object.js";
 import type { StoredRequests } from "./offline/stored_requests.js";
 import type { Session } from "./session.js";
@@ -20,6 +22,19 @@ export interface Intent {
   patient: boolean;
   /** The paths to subscribe to, or null for all. A stored copy begins with its own. */
   only: Only;
+  /** Stands for a holder. Without it, the program subscribes. */
+  user?: object | undefined;
+}
+
+/**
+ * What a copy needs from its syncer.
+ * @shortKeys
+ */
+export interface Surroundings {
+  readonly requests: StoredRequests;
+  readonly creationOrder: CreationOrder;
+  /** Resolves to whether a list has shown the object. */
+  isListed(url: string): Promise<boolean>;
 }
 
 export class Subscription implements AttachmentOwner {
@@ -30,8 +45,8 @@ export class Subscription implements AttachmentOwner {
   closing: Promise<void> | null = null;
   /** Creates the object if the hub does not have it. */
   fallback: Creation | null;
-  /** Set during a grace period (bindings/leases.ts). Called when the program opens the URL, with whether it can use this copy. */
-  onOpen: ((isReused: boolean) => void) | null = null;
+  /** Set during a grace period (bindings/leases.ts). Called when the program needs the URL for another copy. */
+  onNeeded: (() => void) | null = null;
   /** Null without a storage. */
   readonly tabs: Tabs | null;
 
@@ -43,13 +58,23 @@ export class Subscription implements AttachmentOwner {
   isBorrowed = false;
   borrowers = 0;
   handedOut = false;
+  /** Resolves if the copy cannot open without the hub. */
+  readonly needsHub: Promise<void>;
+  readonly creationOrder: CreationOrder;
+
+  /** The paths of each holder, and under undefined those of the subscription. */
+  private readonly users = new Map<object | undefined, Only>();
+  private asksHub!: () => void;
 
   constructor(
     readonly session: Session,
     intent: Intent,
-    private readonly storedRequests: StoredRequests,
+    private readonly surroundings: Surroundings,
     makeObject: (owner: AttachmentOwner) => DataObject,
   ) {
+    this.creationOrder = surroundings.creationOrder;
+    this.needsHub = new Promise((resolve) => (this.asksHub = resolve));
+    if (intent.creation) intent.creation.time = this.creationOrder.nextTime();
     const object = (this.object = makeObject(this));
     this.fallback = intent.creation?.orOpen ? intent.creation : null;
     this.mustCreate = intent.creation?.orOpen === false;
@@ -70,6 +95,36 @@ export class Subscription implements AttachmentOwner {
   get isCreating(): boolean {
     const intends = this.mustCreate || this.fallback !== null;
     return (intends && !this.handedOut) || this.object.replica.lineage.creation !== null;
+  }
+
+  /** Adds a user or changes its paths, and keeps the copy open. It resolves as `select` does. */
+  use({ user, only }: Pick<Intent, "user" | "only">): Promise<DataObject> {
+    this.users.set(user, only);
+    this.closing = null;
+    this.isBorrowed = false;
+    return this.select(this.usedPaths);
+  }
+
+  /** Ends a hold, or without `user` the subscription. The copy closes with the last of them. */
+  async release(user?: object): Promise<void> {
+    const wasUser = this.users.delete(user);
+    if (this.users.size === 0) return wasUser || !user ? this.close() : undefined;
+    if (wasUser && this.handedOut) this.select(this.usedPaths).catch(() => {});
+    if (wasUser && !user) await this.drain();
+  }
+
+  /** Subscribes with the paths that the copy has. */
+  keepSubscribed(): void {
+    if (!this.users.has(undefined)) this.users.set(undefined, this.object.replica.selection.wanted);
+    this.closing = null;
+    this.isBorrowed = false;
+  }
+
+  private get usedPaths(): Only {
+    const all = [...this.users.values()];
+    if (all.length === 1) return all[0]!;
+    const paths = [...new Set(all.flat())].sort();
+    return paths.includes(null) || paths.length > PATHS_MAX ? null : (paths as string[]);
   }
 
   /** Changes the copy to these paths, and waits for their content while the hub can be reached. A whole stored copy stays whole. */
@@ -105,7 +160,7 @@ export class Subscription implements AttachmentOwner {
     if (await journal?.isStoredWhole()) await this.select(null);
   }
 
-  /** Ends the copy once the hub has its edits, unless `keepOpen` is called first. */
+  /** Ends the copy once the hub has its edits, unless `use` is called first. */
   close(): Promise<void> {
     if (this.closing) return this.closing;
     const closing: Promise<void> = this.drain().then(() =>
@@ -114,16 +169,12 @@ export class Subscription implements AttachmentOwner {
     return (this.closing = closing);
   }
 
-  keepOpen(): void {
-    this.closing = null;
-  }
-
   private async open({ creation, patient, only }: Intent): Promise<void> {
     const { replica } = this.object;
     replica.selection.wanted = only;
     const { requests } = this.session;
     const earlier = requests.heldFor(this.object.url);
-    const { storedRequests } = this;
+    const storedRequests = this.surroundings.requests;
     if ((replica.journal && storedRequests.loading) || storedRequests.isDeleting(this.object.url))
       await this.awaitDeletion(creation !== null);
     const stored = replica.journal && (await replica.journal.load());
@@ -148,19 +199,21 @@ export class Subscription implements AttachmentOwner {
       if (this.object.ended) return;
     }
     if (stored || (replica.journal && creation)) await this.openLocally(stored !== null);
-    else
+    else {
+      this.asksHub();
       await Promise.race([
         replica.attachment.open({ repeatable: true, patient }),
         this.object.once("ended"),
       ]);
+    }
     this.handedOut = true;
     this.tabs?.catchUp();
   }
 
   /** Throws if a stored deletion of the object cannot be finished now. */
   private async awaitDeletion(creates: boolean): Promise<void> {
-    const { storedRequests, object } = this;
-    const { url } = object;
+    const storedRequests = this.surroundings.requests;
+    const { url } = this.object;
     await storedRequests.loading;
     if (storedRequests.isDeleting(url)) await this.session.offline(storedRequests.flush(url));
     if (!storedRequests.isDeleting(url)) return;
@@ -187,8 +240,10 @@ export class Subscription implements AttachmentOwner {
     await session.offline(answered);
     const error = openRoomError(object.url, this.fallback, metadata);
     if (error) throw error;
-    if (!object.ended && !object.replica.lineage.confirmed && !object.replica.lineage.creation)
-      object.replica.lineage.propose(this.fallback!);
+    const { lineage } = object.replica;
+    const isUnknown = (): boolean => !object.ended && !lineage.confirmed && !lineage.creation;
+    const mustExist = isUnknown() && (await this.surroundings.isListed(object.url));
+    if (isUnknown()) lineage.propose({ ...this.fallback!, ...(mustExist && { mustExist }) });
   }
 
   fail(error: SynclineError): void {

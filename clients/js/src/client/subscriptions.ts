@@ -15,6 +15,7 @@ import { isUnsent } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
 import { PendingDeletion } from "../replica/pending_deletion.js";
 import type { Wire } from "../replica/wire.js";
+import { CreationOrder } from "./creation_order.js";
 import { DataObject } from "./data_object.js";
 import type { Attachments } from "./offline/attachments.js";
 import type { StoredRequests } from "./offline/stored_requests.js";
@@ -34,6 +35,9 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   readonly stored: StoredEdits | null;
   readonly status: StatusWatch;
   readonly requests: StoredRequests;
+  readonly creationOrder: CreationOrder;
+  /** Set by the syncer, whose lists come later. */
+  isListed = async (_url: string): Promise<boolean> => false;
   private readonly all = new Map<string, Subscription>();
 
   constructor(
@@ -59,6 +63,15 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     wire.rejected.onChange = () => this.status.touch();
     wire.onTouch.push((url, change) => change ?? this.status.touch(url));
     this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);
+    this.creationOrder = new CreationOrder(session, store, {
+      unsentCreations: () =>
+        new Map(
+          this.objects.flatMap(({ url, replica: { lineage } }) =>
+            lineage.creation ? [[url, lineage.creation]] : [],
+          ),
+        ),
+      sendCopy: async (url) => (this.requests.isDeleting(url) ? undefined : this.stored!.send(url)),
+    });
   }
 
   get objects(): DataObject[] {
@@ -88,20 +101,18 @@ export class Subscriptions extends Emitter<{ retry: null }> {
         "exists",
         `the Y.Doc for ${url} belongs to an open object or to its editor: pass a new one, or copy it with create()`,
       );
-    if (!known) return this.add(url, intent, doc).select(intent.only);
+    if (!known) return this.add(url, intent, doc).use(intent);
     const creates = intent.creation?.orOpen === false;
     const isReused = !creates && (!doc || doc === known.object.doc);
     const error =
       isReused && openRoomError(url, intent.creation, known.object.replica.rights.metadata);
     if (error) throw error;
-    known.onOpen?.(isReused);
     if (isReused) {
-      known.keepOpen();
-      known.isBorrowed = false;
       known.fallback ??= intent.creation;
       known.object.replica.grant.retry();
-      return known.select(intent.only);
+      return known.use(intent);
     }
+    known.onNeeded?.();
     if (known.isBorrowed && !creates) void known.close().catch(() => {});
     if (!known.closing)
       throw new SynclineError(
@@ -116,28 +127,17 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** Opens the copy of `url` with the paths that it has, and keeps it open. */
   async reopen(url: string): Promise<void> {
     const copy = this.all.get(url) ?? this.add(url, AS_STORED);
-    copy.keepOpen();
-    copy.isBorrowed = false;
+    copy.keepSubscribed();
     (await copy.opened).replica.journal?.claim();
   }
 
-  /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
+  /** Reads the rejected edits from the storage, and which objects have edits to send. */
   async resume(): Promise<void> {
     this.status.setRead(!this.store);
     const [keys = []] = await Promise.all([this.store?.unsent.load(), this.requests.load()]);
     for (const url of urlsOf(keys.filter(([, key]) => key.startsWith(REJECTED))))
       await this.wire.rejected.read(url);
     this.status.setRead(true);
-    if (this.session.state() === "closed") return;
-    const hasEdits = ([url, key]: [string, string]): boolean =>
-      isUnsent(key) && url !== REQUESTS && !this.requests.isDeleting(url);
-    await Promise.allSettled(
-      urlsOf(keys.filter(hasEdits)).map((url) => {
-        const copy = this.all.get(url) ?? this.add(url, AS_STORED);
-        copy.isBorrowed = false;
-        return copy.opened;
-      }),
-    );
   }
 
   /** As `Syncer.flush`. */
@@ -163,6 +163,10 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     };
     await Promise.all([...open.values()].map(flush));
     await stored;
+    // An open copy may have queued stored edits meanwhile.
+    const hasTakenOver = ({ object }: Subscription): boolean =>
+      !object.ended && !!object.replica.journal?.hasForeignEdits;
+    await Promise.all([...open.values()].filter(hasTakenOver).map(flush));
     if (ungranted) throw ungranted;
   }
 
@@ -220,6 +224,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** The sorted URLs of the open and the stored objects. */
   async urls(withCaches = true): Promise<string[]> {
     await this.store?.save().catch(() => {}); // the store reports that itself
+    await this.requests.loading;
     const keys = (await this.store?.keys()) ?? [];
     const caches = new Set(withCaches ? [] : urlsOf(keys.filter(([, key]) => key === CACHED)));
     const stored = urlsOf(keys.filter(([, key]) => key === OBJECT || key === CREATION)).filter(
@@ -262,7 +267,9 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       keys.some((key) => key.startsWith(EDIT))
         ? []
         : keys.filter((key) => !key.startsWith(REJECTED));
-    if (!this.all.has(url)) this.store?.deleteAll(url, copyIn).catch(this.store.failed);
+    if (this.all.has(url)) return;
+    this.store?.deleteAll(url, copyIn).catch(this.store.failed);
+    this.wire.touch(url, "gone");
   }
 
   /** Handles records that some tab, possibly this one, has written or deleted. */
@@ -291,6 +298,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   }
 
   connected(): void {
+    this.creationOrder.connected();
     for (const { object } of this.all.values()) void object.replica.attachment.attach(true);
     this.requests.connected();
   }
@@ -332,7 +340,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   private add(url: string, intent: Intent, doc = firstDocument()): Subscription {
     const { store, wire } = this;
     const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
-    const subscription = new Subscription(this.session, intent, this.requests, (owner) => {
+    const subscription = new Subscription(this.session, intent, this, (owner) => {
       const object = new DataObject(wire, url, doc, journal, owner, this.attachments);
       this.forgetAtEnd(url, object);
       return object;

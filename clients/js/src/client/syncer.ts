@@ -44,7 +44,7 @@ import type {
   VersionList,
   VersionQuery,
 } from "../protocol/versions.js";
-import { creationOf, initialState } from "../document/creation.js";
+import { creationOf } from "../document/creation.js";
 import type { CreateOptions, Initial } from "../document/creation.js";
 import { duplicateOf } from "../document/duplicates.js";
 import { stateOf } from "../document/incarnation.js";
@@ -59,7 +59,6 @@ import { requireNoLoss, requireNoneDropped } from "../storage/losses.js";
 import type { Losses } from "../storage/losses.js";
 import type { RecordChange } from "../storage/storage.js";
 import type { Store } from "../storage/store.js";
-import { StoredLists } from "../storage/stored_lists.js";
 import { holdsUnsent } from "../storage/unsent_index.js";
 import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
 import type {
@@ -69,13 +68,14 @@ import type {
   PlainEditOp,
 } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
+import { CatchUp } from "./catch_up.js";
 import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
 import { uploadAll } from "./final_upload.js";
-import { CachedCopies } from "./lists/cached_copies.js";
+import { Holds } from "./holds.js";
+import type { ChangeFailure, ChangeFunction, Hold, HoldOptions, OpenOptions } from "./holds.js";
 import type { ListResult, LiveList } from "./lists/live_list.js";
 import { LiveLists } from "./lists/live_lists.js";
-import { LocalCopies } from "./lists/local_copies.js";
 import { Attachments } from "./offline/attachments.js";
 import { OfflineWork } from "./offline/offline_work.js";
 import { StoredRequests } from "./offline/stored_requests.js";
@@ -91,14 +91,6 @@ import type { SyncStatus } from "./sync_status.js";
 import { settingsOf } from "./syncer_options.js";
 import type { Settings, SyncerOptions } from "./syncer_options.js";
 import { UserData } from "./user_data.js";
-
-/** The options of `Syncer.open`. All but `only` apply only if the call creates the object. */
-export interface OpenOptions<T extends object = Content> extends CreateOptions {
-  /** The content of a new object; `{}` by default. */
-  initial?: Initial<T>;
-  /** As for `subscribe`. */
-  only?: readonly string[] | null | undefined;
-}
 
 export interface SubscribeOptions {
   /** A document that the program persists itself. */
@@ -177,7 +169,9 @@ export class Syncer extends Emitter<SyncerEvents> {
   private readonly attachments: Attachments;
   /** @internal */
   readonly subscriptions: Subscriptions;
-  private readonly localCopies: LocalCopies;
+  /** @internal */
+  readonly holds: Holds;
+  private readonly catchUp: CatchUp;
   private readonly lists: LiveLists;
   private readonly work: OfflineWork;
   private readonly storedWork: StoredWork;
@@ -232,22 +226,21 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     this.subscriptions = copies;
     const creations = new Creations(copies, store?.unsent);
-    const localCopies = (this.localCopies = new LocalCopies(copies, store, wire));
-    const storedLists = store && new StoredLists(store);
-    const cachedCopies =
-      store && new CachedCopies(store, storedLists!, copies, localCopies, requests);
-    this.lists = new LiveLists(session, { localCopies, storedLists, cachedCopies }, () =>
-      this.save(),
-    );
-    this.work = new OfflineWork(session, wire, store, files, copies, localCopies, this.lists);
-    this.storedWork = new StoredWork(store, copies, localCopies.notes);
+    this.holds = new Holds(session, copies, store, settings.typedForms);
+    this.catchUp = new CatchUp(session, copies, store);
+    const lists = (this.lists = new LiveLists(session, wire, store, copies, this.catchUp));
+    this.work = new OfflineWork(session, wire, store, files, copies, lists);
+    this.storedWork = new StoredWork(store, copies, () => lists.loader.reload());
 
     // The earlier parts tell the later ones.
     requests.handlers = {
       kicked: (url) => copies.kicked(url),
       ahead: (url, deletes) => creations.ahead(url, deletes),
     };
+    copies.isListed = async (url) => (await lists.listed(url)) !== undefined;
     this.userData.on("cleared", () => copies.storageCleared());
+    this.userData.on("cleared", () => lists.loader.reload());
+    this.userData.on("signedIn", () => lists.loader.reload());
     this.userData.on("hidden", () =>
       copies.objects.forEach(({ replica }) => replica.journal?.pageHidden()),
     );
@@ -255,11 +248,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.userData.on("unblocked", () => this.storedWork.unblocked());
     this.userData.on("wiped", () => this.wipedElsewhere());
     store?.watch((records) =>
-      [copies, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)),
+      [copies, lists.loader].forEach((each) => each.storageChanged(records)),
     );
 
     this.storedWork.search();
-    void localCopies.start();
     this.link.open();
   }
 
@@ -310,18 +302,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     url: string,
     options: OpenOptions<T> = {},
   ): Promise<DataObject<T>> {
-    url = objectUrl(url);
-    const { initial = {}, only = null, ...settings } = options;
-    const creation = creationOf(
-      withTypedForms(this.wire.typedForms, () => initialState(url, initial)),
-      settings,
-      true,
-    );
-    return (await this.subscriptions.open(url, {
-      creation,
-      patient: false,
-      only: selectionOf(only),
-    })) as DataObject<T>;
+    return (await this.holds.open(url, options as OpenOptions<object>)) as DataObject<T>;
   }
 
   /**
@@ -379,19 +360,37 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Ends the local copy once the hub has its edits; opening the object before that keeps it. Without a
+   * Ends the local copy once the hub has its edits; opening the object before that keeps it, and so does a hold. Without a
    * storage, the copy ends after `timeout` at the latest, and 408 reports unacknowledged edits. With
    * one, it also ends while offline, and the edits are sent on the next connection.
    */
   async unsubscribe(url: string): Promise<void> {
-    await this.subscriptions.get(objectUrl(url))?.close();
+    await this.subscriptions.get(objectUrl(url))?.release();
+  }
+
+  /** As `subscribe`, but counted: the copy stays open until each holder has released it, whatever other code does. */
+  hold<T extends object = Content>(url: string, options: HoldOptions = {}): Promise<Hold<T>> {
+    return this.holds.hold(url, options) as Promise<Hold<T>>;
+  }
+
+  /**
+   * Edits one object or many, open or not, also offline. `edit` runs as a transaction on each. It resolves when the storage
+   * has the edits and the lists show them. A list of URLs gives its failures, and a single URL throws its own.
+   * Failures: what `edit` throws; those of `subscribe`; 503 offline without a copy. Errors: those of `save`.
+   */
+  change<T extends object = Content>(
+    urls: string | readonly string[],
+    edit: ChangeFunction<T>,
+  ): Promise<ChangeFailure[]> {
+    return this.holds.change(urls, edit as ChangeFunction);
   }
 
   /** Ends the local copy at once and deletes it from the storage, with its unsent and rejected edits and files. */
   async forget(url: string): Promise<void> {
     await this.storedWork.searchedAgain();
-    this.localCopies.forget(objectUrl(url));
     await this.subscriptions.forget(objectUrl(url));
+    await this.lists.forgot(objectUrl(url));
+    await this.store?.save();
   }
 
   /** The sorted URLs of the open objects and of those in the storage. It does not need the hub. Errors: 500, 503 after `close`. */
@@ -610,9 +609,14 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.requests.send({ type: "event", channel, name, value: sent, by: "" });
   }
 
-  /** The JSON value at a pointer ("" is the whole tree), without subscribing. */
+  /** The JSON value at a pointer ("" is the whole tree), without subscribing. A copy on the device catches up first. */
   async read(url: string, pointer = "", options: ReadOptions = {}): Promise<Json> {
-    return this.requests.value({ type: "read", url, ...placeOf(options), pointer }, REPEATABLE);
+    const value = await this.requests.value(
+      { type: "read", url, ...placeOf(options), pointer },
+      REPEATABLE,
+    );
+    await this.catchUp.ifCopied(objectUrl(url));
+    return value;
   }
 
   /**
@@ -647,10 +651,12 @@ export class Syncer extends Emitter<SyncerEvents> {
     { only, ...rest }: RevertOptions = {},
   ): Promise<RevertResult> {
     refuseUnknown(rest);
-    return (await this.askHistory(url, "revert", {
+    const result = await this.askHistory(url, "revert", {
       at: versionArgument(at),
       only: only as Json,
-    })) as unknown as RevertResult;
+    });
+    await this.catchUp.ifCopied(objectUrl(url)).catch(() => {});
+    return result as unknown as RevertResult;
   }
 
   /** Names a version, which exempts it from retention. Needs the right to write too. Errors: as `readAt`; 409 (`name_taken`). */
@@ -703,7 +709,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     return list as LiveList<T>;
   }
 
-  /** As `watchList`, but it resolves to the page once, and needs a connection. */
+  /** As `watchList`, but it resolves to the page once. It needs a connection, unless a kept list covers it. */
   readList<T extends object = Content>(
     glob = "**",
     options: WatchListOptions = {},
@@ -737,9 +743,11 @@ export class Syncer extends Emitter<SyncerEvents> {
       check,
     );
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
-    if (!isConditional(ops)) return { warnings };
-    if (mayWrite(ops)) await this.subscriptions.get(objectUrl(url))?.object.valueUpdates.reach(seq);
-    return { results, warnings };
+    // The edit is stored even if the copy cannot catch up.
+    await this.catchUp
+      .ifCopied(objectUrl(url), seq)
+      .catch((error: unknown) => mayWrite(ops) || Promise.reject(error));
+    return isConditional(ops) ? { results, warnings } : { warnings };
   }
 
   /**
@@ -796,7 +804,6 @@ export class Syncer extends Emitter<SyncerEvents> {
     for (const object of objects) object.end(error);
     this.storedWork.close();
     this.lists.close();
-    this.localCopies.close();
     this.attachments.requests.close();
     this.attachments.revokeLinks();
     this.wire.files.disconnected(error);
@@ -901,6 +908,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       ...{ link, typedForms, strictLists, rejected, unheard, onTouch },
       hub: this,
       channels: new Map(),
+      leaving: new Set(),
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) =>

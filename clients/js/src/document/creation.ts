@@ -48,6 +48,10 @@ export interface Creation extends Omit<CreateOptions, "members"> {
   state: Uint8Array;
   /** An object that already exists is opened instead. */
   orOpen: boolean;
+  /** A list has shown the object, so `open` must not create it again. */
+  mustExist?: boolean;
+  /** When it was made, by the device's clock. Version 0.7 has not stored that. */
+  time?: number;
 }
 
 /** Throws 400 for an invalid option. */

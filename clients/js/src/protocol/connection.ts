@@ -107,6 +107,8 @@ export interface ConnectionHandlers {
 }
 
 export class Connection {
+  /** Whether the hub gives the entries of lists their stamps. */
+  hasStamps = true;
   /** Set while requests wait for the hub's answer to the token that `reconnect` has asked for. */
   renewal: ReturnType<typeof setTimeout> | undefined;
 
@@ -348,7 +350,7 @@ export class Connection {
     this.greeting = "answer";
     if (this.probe && !this.ready) this.awaitFrame();
     const { session } = this;
-    const features = ["pieces", "partial", "warnings", "read_paths", "lost_grants", `app_version=${appVersion}`, `release=${RELEASE}`];
+    const features = ["pieces", "partial", "warnings", "read_paths", "lost_grants", "stamps", `app_version=${appVersion}`, `release=${RELEASE}`];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 
@@ -407,6 +409,7 @@ export class Connection {
     } else if (message.type === "welcome") {
       this.connectedAt = monotonicNow();
       this.session = message.session;
+      this.hasStamps = message.features.includes("stamps");
       const { message_bytes } = (message.limits ?? {}) as { message_bytes?: unknown };
       if (typeof message_bytes === "number") this.bytesMax = message_bytes;
       this.listen();

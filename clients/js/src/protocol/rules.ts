@@ -138,6 +138,9 @@ export function matchesGlob(pattern: string, text: string): boolean {
   const wildcard = pattern.indexOf("*");
   if (wildcard < 0) return pattern === "" || pattern === text;
   if (!text.startsWith(pattern.slice(0, wildcard))) return false;
+  // Lists test thousands of URLs against such a glob.
+  if (wildcard === pattern.length - 1) return !text.includes("/", wildcard);
+  if (pattern.slice(wildcard) === "**") return true;
   const glob = pattern.slice(wildcard).match(/\*+|[^*]/gu)!;
   const repeats = (part: string): boolean => part.startsWith("*");
   const fits = (part: string, letter: string): boolean => (part === "*" ? letter !== "/" : repeats(part) || part === letter);

@@ -12,13 +12,21 @@ const REPLACED: Record<string, string> = {
   ı: "i",
 };
 
-/** Folds each code point on its own, so the result for a text begins with that for its start. */
-export function fold(text: string): string {
-  return text.replace(/[^ -@[-~]/gu, (point) =>
+const folded = new Map<string, string>();
+
+function foldPoint(point: string): string {
+  const result =
+    folded.get(point) ??
     point
       .normalize("NFKD")
       .toLowerCase()
       .replace(/[\u0300-\u036f]/g, "")
-      .replace(/[ßςæœøłđı]/g, (letter) => REPLACED[letter]!),
-  );
+      .replace(/[ßςæœøłđı]/g, (letter) => REPLACED[letter]!);
+  folded.set(point, result);
+  return result;
+}
+
+/** Folds each code point on its own, so the result for a text begins with that for its start. */
+export function fold(text: string): string {
+  return text.replace(/[^\0-\x7f]/gu, foldPoint).toLowerCase();
 }

@@ -1,9 +1,7 @@
 // The options of a list, and the requests that they make.
 import { invalidOption, malformed, refuseUnknown } from "../base/error.js";
-import type { Json, MessageOf } from "../protocol/codec.js";
+import type { Json } from "../protocol/codec.js";
 import { selectionOf } from "../protocol/selection.js";
-import { comparisonOf } from "./order.js";
-import type { Sorted } from "./order.js";
 
 type Operand = string | number | bigint | boolean | null;
 
@@ -56,16 +54,14 @@ export interface WatchListOptions {
   count?: boolean | undefined;
   /** Whether `about` has `version` and `changed_ms`. */
   versions?: boolean | undefined;
-  /** Whether the storage keeps a current copy of each entry. It implies `versions`, and a default limit of 10,000. */
+  /** Whether the storage keeps a current copy of each entry. It implies `versions`. Without `limit`, the list has all matches. */
   keep?: boolean | undefined;
 }
 
-const DEFAULT_LIMIT = 1000;
-const LIMIT_MAX = 10_000;
+export const DEFAULT_LIMIT = 1000;
+export const LIMIT_MAX = 10_000;
 /** More than the hub allows, and far less than the stack. */
 const DEPTH_MAX = 64;
-
-export const defaultLimit = (keep = false): number => (keep ? LIMIT_MAX : DEFAULT_LIMIT);
 
 export function checkLimit(limit: number): void {
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX)
@@ -96,24 +92,25 @@ function copyOf(value: unknown, place: string, depth = 0): Json {
 
 /** What a program has asked for. Later changes of its options have no effect. */
 export class ListRequest {
-  limit: number;
+  /** Infinity for a kept list of all matches. */
+  readonly limit: number;
   /** Names its stored page. Null for a search, which has none. */
   readonly key: string | null;
   readonly keeps: boolean;
-  readonly compare: (a: Sorted, b: Sorted) => number;
-  readonly page: { list: number; glob: string; after: string; only: string[] };
+  /** Whether the hub treats it as a query, which puts entries with an error last. */
+  readonly isQuery: boolean;
+  readonly page: { glob: string; after: string; only: string[] };
   /** Those of a query, as the hub names them. */
   readonly options: Record<string, Json>;
 
   /** Throws 400. */
   constructor(
-    readonly number: number,
     glob: string,
     {
       only = [],
       after = "",
       keep = false,
-      limit = defaultLimit(keep),
+      limit,
       where,
       order,
       search,
@@ -126,16 +123,22 @@ export class ListRequest {
     refuseUnknown(rest);
     if (typeof glob !== "string" || typeof after !== "string")
       throw malformed('the glob and the option "after" must be strings');
-    checkLimit(limit);
+    if (limit !== undefined) checkLimit(limit);
     if (
       order !== undefined &&
       !(Array.isArray(order) && order.every((term) => typeof term === "string"))
     )
       throw invalidOption("order", 'a list of attributes, such as ["-/due", "/title"]');
     if (typeof keep !== "boolean") throw invalidOption("keep", "true or false");
-    this.limit = limit;
+    if (search !== undefined && typeof search !== "string")
+      throw invalidOption("search", "a string");
+    if (after && order?.length)
+      throw malformed(
+        'the options "after" and "order" exclude each other: raise the limit instead',
+      );
+    this.limit = limit ?? (keep ? Infinity : DEFAULT_LIMIT);
     this.keeps = keep;
-    this.page = { list: number, glob, after, only: selectionOf(only) ?? [] };
+    this.page = { glob, after, only: selectionOf(only) ?? [] };
     const given = Object.entries({
       where,
       order,
@@ -145,20 +148,16 @@ export class ListRequest {
       versions: keep || versions,
     }).filter(([, value]) => value !== undefined);
     this.options = Object.fromEntries(given.map(([name, value]) => [name, copyOf(value, name)]));
-    const parts = [glob, after, limit, this.page.only, ...(given.length > 0 ? [this.options] : [])];
-    this.key = search ? null : exactJson(keep ? [...parts, keep] : parts);
-    const isQuery = this.limit > DEFAULT_LIMIT || given.length > 0;
-    this.compare = isQuery ? comparisonOf(this.order) : (a, b) => (a.url < b.url ? -1 : 1);
+    const size = Math.min(this.limit, LIMIT_MAX);
+    const parts = [glob, after, size, this.page.only, ...(given.length > 0 ? [this.options] : [])];
+    this.key = search
+      ? null
+      : exactJson(keep ? [...parts, limit === LIMIT_MAX ? "page" : keep] : parts);
+    this.isQuery = this.limit > DEFAULT_LIMIT || given.length > 0;
   }
 
   get order(): readonly string[] {
     return (this.options.order as string[] | undefined) ?? [];
-  }
-
-  /** The request that opens the list, with `further` options. */
-  query(further: object): Omit<MessageOf<"watch_query">, "request"> {
-    const { page, limit, options } = this;
-    return { type: "watch_query", ...page, limit, options: { ...options, ...further } };
   }
 }
 

@@ -1,4 +1,5 @@
 // The order of a query's entries. It equals that of src/query/order.cpp.
+import { patternOf } from "../protocol/rules.js";
 import { fold } from "./folding.js";
 
 /** What the order reads of an entry. */
@@ -18,17 +19,15 @@ export const isMap = (value: unknown): value is Record<string, unknown> =>
   !Array.isArray(value) &&
   !(value instanceof Uint8Array);
 
-/** Returns the value of an attribute, such as "/title" or "owner". Undefined if it is missing. */
-export function attributeOf(entry: Sorted, name: string): unknown {
-  if (!name.startsWith("/")) return (entry.about as Record<string, unknown>)[name];
-  let value = entry.value;
-  for (const step of name.split("/").slice(1)) {
-    const key = step.replace(/~1/g, "/").replace(/~0/g, "~");
-    value =
-      isMap(value) && Object.prototype.hasOwnProperty.call(value, key) ? value[key] : undefined;
-  }
-  return value;
+/** Returns the function that reads an attribute, such as "/title" or "owner". A missing one is undefined. */
+export function readerOf(name: string): (entry: Sorted) => unknown {
+  if (!name.startsWith("/")) return ({ about }) => (about as Record<string, unknown>)[name];
+  const keys = patternOf(name);
+  return ({ value }) => keys.reduce(memberOf, value);
 }
+
+export const memberOf = (value: unknown, key: string): unknown =>
+  isMap(value) && Object.prototype.hasOwnProperty.call(value, key) ? value[key] : undefined;
 
 /** Returns the sum for a map of numbers, such as a counter, and a number for a BigInt. */
 export function comparable(value: unknown): unknown {
@@ -40,16 +39,19 @@ export function comparable(value: unknown): unknown {
   return (parts as number[]).sort((a, b) => a - b).reduce((sum, part) => sum + part, 0);
 }
 
-/** Unlike `<`, it puts a surrogate pair behind U+FFFF. */
-export function compareCodePoints(a: string, b: string): number {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
-  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
-}
+/** Returns a text whose order under `<` is that of the code points: a surrogate pair comes behind U+FFFF. */
+export const sortable = (text: string): string =>
+  text.replace(/[\ud800-\uffff]/g, (unit) =>
+    String.fromCharCode(unit.charCodeAt(0) + (unit < "\ue000" ? 0x2000 : -0x800)),
+  );
+
+export const compare = <T>(a: T, b: T): number => (a === b ? 0 : a < b ? -1 : 1);
+
+export const compareUrls = (a: string, b: string): number => compare(sortable(a), sortable(b));
 
 function keyOf(attribute: unknown, isExact: boolean): Key {
   const value = comparable(attribute);
-  if (typeof value === "string") return [isExact ? "" : fold(value), value];
+  if (typeof value === "string") return [isExact ? "" : sortable(fold(value)), sortable(value)];
   if (typeof value === "number") return Number.isNaN(value) ? undefined : value;
   return typeof value === "boolean" ? value : undefined;
 }
@@ -60,36 +62,63 @@ function compareKeys(a: Key, b: Key, direction: number): number {
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
   if (typeof a !== typeof b) return direction * (KINDS.indexOf(typeof a) - KINDS.indexOf(typeof b));
   if (typeof a === "object" && typeof b === "object")
-    return direction * (compareCodePoints(a[0], b[0]) || compareCodePoints(a[1], b[1]));
-  return direction * (Number(a > b) - Number(a < b));
+    return direction * (compare(a[0], b[0]) || compare(a[1], b[1]));
+  return direction * compare(a, b);
 }
 
 /** The attribute that a term of `order` names. */
 export const attributeIn = (term: string): string => term.replace(/^-?(exact:)?/, "");
 
-/** Returns the comparison for a valid `order`. It assumes that an entry never changes. */
-export function comparisonOf(order: readonly string[]): (a: Sorted, b: Sorted) => number {
-  const terms = order.map((term) => ({
-    name: attributeIn(term),
-    direction: term.startsWith("-") ? -1 : 1,
-    isExact: /^-?exact:/.test(term),
-  }));
-  const known = new WeakMap<Sorted, Key[]>();
-  const keysOf = (entry: Sorted): Key[] => {
-    let keys = known.get(entry);
-    if (!keys) {
-      keys = terms.map(({ name, isExact }) =>
-        entry.error ? undefined : keyOf(attributeOf(entry, name), isExact),
-      );
-      known.set(entry, keys);
-    }
-    return keys;
+/**
+ * An object's place in an order.
+ * @shortKeys
+ */
+export interface Rank {
+  url: string;
+  sortableUrl: string;
+  /** Null for an entry with an error, which comes last. */
+  sortKeys: Key[] | null;
+}
+
+export const rankWith = (url: string, sortKeys: Rank["sortKeys"]): Rank => ({
+  url,
+  sortableUrl: sortable(url),
+  sortKeys,
+});
+
+export class Order {
+  private readonly terms;
+
+  /** REQUIRES: `terms` are valid. */
+  constructor(terms: readonly string[]) {
+    this.terms = terms.map((term) => ({
+      read: readerOf(attributeIn(term)),
+      direction: term.startsWith("-") ? -1 : 1,
+      isExact: /^-?exact:/.test(term),
+    }));
+  }
+
+  rankOf(entry: Sorted): Rank {
+    const sortKeys = entry.error
+      ? null
+      : this.terms.map(({ read, isExact }) => keyOf(read(entry), isExact));
+    return rankWith(entry.url, sortKeys);
+  }
+
+  readonly compareRanks = (a: Rank, b: Rank): number => {
+    const [first, second] = [a.sortKeys, b.sortKeys];
+    let result = Number(!first) - Number(!second);
+    for (let i = 0; result === 0 && first && i < first.length; i++)
+      result = compareKeys(first[i], second![i], this.terms[i]!.direction);
+    return result || compare(a.sortableUrl, b.sortableUrl);
   };
-  return (a, b) => {
-    const [first, second] = [keysOf(a), keysOf(b)];
-    let result = Number(Boolean(a.error)) - Number(Boolean(b.error));
-    for (let i = 0; result === 0 && i < terms.length; i++)
-      result = compareKeys(first[i], second[i], terms[i]!.direction);
-    return result || compareCodePoints(a.url, b.url);
-  };
+}
+
+/** Returns the entries in a valid `order`. */
+export function sorted<T extends Sorted>(entries: T[], terms: readonly string[]): T[] {
+  const order = new Order(terms);
+  return entries
+    .map((entry) => ({ ...order.rankOf(entry), entry }))
+    .sort(order.compareRanks)
+    .map(({ entry }) => entry);
 }

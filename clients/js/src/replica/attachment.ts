@@ -41,6 +41,10 @@ export interface AttachmentOwner {
   readonly fallback: Creation | null;
   /** Whether the program uses the object already. */
   readonly handedOut: boolean;
+  readonly creationOrder: {
+    turnOf(url: string): Promise<void> | null;
+    note(url: string, step: "sent" | "answered"): void;
+  };
   fail(error: SynclineError): void;
 }
 
@@ -102,6 +106,8 @@ export class Attachment extends Emitter<AttachmentEvents> {
       if (!isTransient(error as SynclineError) && !staysOffline) owner.fail(error as SynclineError);
       else if (session.state() === "connected")
         setTimeout(() => replica.channel.isOpen || void this.attach(reconnected), RETRY_PAUSE);
+    } finally {
+      owner.creationOrder.note(owner.object.url, "answered");
     }
   }
 
@@ -201,7 +207,7 @@ export class Attachment extends Emitter<AttachmentEvents> {
     if (object.ended || (code !== 404 && code !== 410)) return false;
     if (lacksGrant(error) && replica.lineage.confirmed) return false;
     replica.grant.regain();
-    if (replica.lineage.creation) return true;
+    if (replica.lineage.creation) return !replica.lineage.creation.mustExist;
     // A deleted object is not revived from a copy, but one that the hub has lost is.
     if (!fallback || (replica.lineage.confirmed && code === 410)) return false;
     const creation = replica.lineage.confirmed ? replica.lineage.recreation(fallback) : fallback;
@@ -221,8 +227,13 @@ export class Attachment extends Emitter<AttachmentEvents> {
     return true;
   }
 
-  private create(options: RequestOptions): Promise<void> {
-    const { url } = this.owner.object;
+  private async create(options: RequestOptions): Promise<void> {
+    const { object, session, creationOrder } = this.owner;
+    const { url } = object;
+    const turn = creationOrder.turnOf(url);
+    if (turn) await turn;
+    if (turn && (session.state() !== "connected" || !this.replica.lineage.creation))
+      throw new SynclineError(503, "unavailable", `the creation of ${url} was interrupted`);
     const {
       nonce,
       schema,
@@ -234,10 +245,12 @@ export class Attachment extends Emitter<AttachmentEvents> {
     } = this.replica.lineage.creation!;
     // A hub that cannot enforce a minimum version rejects this form of `access`.
     const access = minAppVersion ? { min_app_version: minAppVersion, access: rules } : rules;
-    return this.ask(
+    const answered = this.ask(
       { type: "create", url, nonce, schema, access, state, invite, durable },
       options,
     );
+    creationOrder.note(url, "sent");
+    return answered;
   }
 
   private async askIdMap(incarnation: string): Promise<void> {

@@ -60,6 +60,7 @@ export class Lineage {
     this.copy.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
     this.inbox.apply([creation.state]);
     this.copy.journal?.proposed(creation);
+    this.wire.touch(this.url);
   }
 
   /** The request that creates a lost object from this copy. Null if the copy must wait for the owner's. */

@@ -217,6 +217,7 @@ export class Replica {
     if (all) this.unapplied = needsRebuild ? copy : null;
     if (needsRebuild) recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
+    this.wire.touch(this.url);
   }
 
   /** Writes the whole copy to a storage that has lost it. */
@@ -267,7 +268,13 @@ export class Replica {
     // Any other denial may pass, so the stored copy outlives it.
     const isFinal = error.code === 410 || error.reason === "kicked";
     const isRejection = this.rejectsEditsAt(error);
-    if (isFinal || isRejection || (!this.journal && (error.code === 403 || error.code === 404)))
+    // The user's own deletion gives up her edits.
+    if (error.code === 410 && this.wire.leaving.has(this.url)) this.recovery.abandon(this.doc);
+    else if (
+      isFinal ||
+      isRejection ||
+      (!this.journal && (error.code === 403 || error.code === 404))
+    )
       this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (isRejection) this.journal?.forgetEdits();
     if (isFinal) this.journal?.erase();

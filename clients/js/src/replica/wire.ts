@@ -22,6 +22,8 @@ export interface Wire {
   readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged" | "hasToken">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
+  /** The objects that have a `delete` in progress. */
+  readonly leaving: Set<string>;
   readonly rejected: RejectedEdits;
   readonly unheard: UnheardRejections;
   readonly files: Files;

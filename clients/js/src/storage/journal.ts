@@ -72,6 +72,8 @@ export interface StoredEdit {
 
 /** The stored records that a replica has not seen. */
 export interface StoredCopy {
+  /** Those of all records. */
+  keys: string[];
   metadata: Metadata | null;
   /** Empty until the hub has confirmed the object. */
   incarnation: string;
@@ -222,6 +224,11 @@ export class Journal {
   /** Whether the record `key` is another tab's edit that the replica has not queued. */
   lacks(key: string): boolean {
     return key.startsWith(EDIT) && !this.edits.has(key) && writerOf(key) !== this.writer;
+  }
+
+  /** Whether one of the queued edits comes from another tab or an earlier run. */
+  get hasForeignEdits(): boolean {
+    return [...this.edits.keys()].some((key) => writerOf(key) !== this.writer);
   }
 
   /** Whether another tab may have read one of the queued edits. */
@@ -480,6 +487,7 @@ export class Journal {
       this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
     const merged = this.newest(records, MERGED);
     return {
+      keys: [...records.keys()],
       metadata,
       incarnation,
       view,

@@ -51,6 +51,8 @@ export class Store {
   /** The changes that are not being written yet, by URL and key. */
   private waiting = new Map<string, RecordChange>();
   private writing = new Map<string, RecordChange>();
+  /** The records that `writeNow` is writing. */
+  private readonly writingNow = new Set<string>();
   /** The waiting changes that make a record which the storage has never had. */
   private readonly additions = new WeakSet<RecordChange>();
   /** Whether the page is closing, or in the back/forward cache. A write may never finish then. */
@@ -121,7 +123,11 @@ export class Store {
     return this.watchdog.required(() =>
       repeated(async () => {
         await this.written().catch(() => {});
-        await this.storage.write(changes);
+        const names = changes.map(({ url, key }) => `${url} ${key}`);
+        for (const name of names) this.writingNow.add(name);
+        await this.storage
+          .write(changes)
+          .finally(() => names.forEach((name) => this.writingNow.delete(name)));
       }),
     );
   }
@@ -184,7 +190,8 @@ export class Store {
 
   /** Whether the last change of this record has not reached the storage. */
   isUnwritten(url: string, key: string): boolean {
-    return this.waiting.has(`${url} ${key}`) || this.writing.has(`${url} ${key}`);
+    const name = `${url} ${key}`;
+    return this.waiting.has(name) || this.writing.has(name) || this.writingNow.has(name);
   }
 
   /** Resolves when the storage answers or fails, however long that takes. */

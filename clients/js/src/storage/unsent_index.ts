@@ -25,6 +25,8 @@ export function holdsUnsent({ url, key, value }: RecordNotice): boolean {
 export class UnsentIndex {
   /** Settles with the first scan, and is null afterwards. */
   loading: Promise<unknown> | null = null;
+  /** The result of that scan, for as long. */
+  firstScan: Promise<[url: string, key: string][]> | null = null;
   /** Called after each note about an edit or a creation. */
   onChange: ((url: string) => void) | null = null;
   /** The objects that the hub has lost. */
@@ -56,9 +58,9 @@ export class UnsentIndex {
 
   /** The first scan for a user. Resolves to all records. */
   load(): Promise<[url: string, key: string][]> {
-    const scan = this.scan();
+    const scan = (this.firstScan = this.scan());
     const loaded = (): void => {
-      if (this.loading === loading) this.loading = null;
+      if (this.loading === loading) this.loading = this.firstScan = null;
     };
     const loading = (this.loading = scan.then(loaded, loaded));
     return scan;

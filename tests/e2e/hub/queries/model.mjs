@@ -1,12 +1,12 @@
 // What a query should give, computed from plain reads (docs/reference/queries.md).
 import { fold } from "../../../../clients/js/dist/query/folding.js";
-import { attributeOf, comparable, compareCodePoints, comparisonOf } from "../../../../clients/js/dist/query/order.js";
+import { comparable, compare, readerOf, sortable, sorted } from "../../../../clients/js/dist/query/order.js";
 
 const isMap = (value) => value?.constructor === Object || (value !== null && typeof value === "object" && !Array.isArray(value));
 
 /** NaN unless both are strings, or both are numbers. */
 function difference(a, b) {
-  if (typeof a === "string" && typeof b === "string") return compareCodePoints(a, b);
+  if (typeof a === "string" && typeof b === "string") return compare(sortable(a), sortable(b));
   return typeof a === "number" && typeof b === "number" ? a - b : NaN;
 }
 
@@ -29,7 +29,7 @@ export function holds(where, entry) {
     if (name === "not") return !holds(test, entry);
     if (name === "all" || name === "any") return test[name === "all" ? "every" : "some"]((part) => holds(part, entry));
     const tests = Array.isArray(test) ? { in: test } : isMap(test) ? test : { equals: test };
-    return Object.entries(tests).every(([operator, operand]) => OPERATORS[operator](attributeOf(entry, name), operand));
+    return Object.entries(tests).every(([operator, operand]) => OPERATORS[operator](readerOf(name)(entry), operand));
   });
 }
 
@@ -38,13 +38,13 @@ const stringsOf = (value) => (typeof value === "string" ? [value] : typeof value
 const wordsOf = (text) => fold(text).match(/[\p{L}\p{N}]+/gu) ?? [];
 
 function finds({ search = "", searchIn }, entry) {
-  const words = stringsOf(searchIn?.map((path) => attributeOf(entry, path)) ?? entry.value).flatMap(wordsOf);
+  const words = stringsOf(searchIn?.map((path) => readerOf(path)(entry)) ?? entry.value).flatMap(wordsOf);
   return wordsOf(search).every((start) => words.some((word) => word.startsWith(start)));
 }
 
 /** `objects` have `url`, `about`, and their whole readable `value`. */
 export function resultOf(objects, options) {
   const { where = {}, order = [], after = "", limit = 1000 } = options;
-  const matches = objects.filter((one) => one.url > after && holds(where, one) && finds(options, one)).sort(comparisonOf(order));
+  const matches = sorted(objects.filter((one) => one.url > after && holds(where, one) && finds(options, one)), order);
   return { entries: matches.slice(0, limit), more: matches.length > limit, total: options.count ? matches.length : null };
 }

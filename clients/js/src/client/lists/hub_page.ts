@@ -1,9 +1,7 @@
-// What the hub has last said of a list, with the hashes by which it leaves out what the client has
+// One page of a list at the hub, and the hashes by which the hub leaves out what the client has
 // (docs/reference/protocol.md#reopening-a-list).
-import { equalityDeep } from "lib0/function";
 import { errorFrom } from "../../base/error.js";
 import type { Entry, Json, MessageOf } from "../../protocol/codec.js";
-import type { HashedEntry, StoredPage } from "../../storage/stored_lists.js";
 import type { ListEntry } from "./live_list.js";
 
 export type Changed = MessageOf<"list_changed"> | MessageOf<"query_changed">;
@@ -16,24 +14,23 @@ interface Summary {
   buckets?: Uint8Array;
 }
 
-/** By URL. */
-export type Rows = ReadonlyMap<string, { listed: ListEntry<object>; hash: Uint8Array | undefined }>;
+/** Each hash has a character for each byte. By URL. */
+export type Hashes = ReadonlyMap<string, string>;
 
 const HASH_BYTES = 8;
 const BUCKETS_MAX = 256;
 const ENTRIES_PER_BUCKET = 4;
 
-const bucketCount = ({ size }: Rows): number =>
+const bucketCount = ({ size }: Hashes): number =>
   Math.min(Math.ceil(size / ENTRIES_PER_BUCKET), BUCKETS_MAX);
 
-/** The XOR of the hashes in each bucket. It is empty if an entry has none. */
-export function bucketSums(rows: Rows): Uint8Array {
-  const count = bucketCount(rows);
+/** The XOR of the hashes in each bucket. */
+export function bucketSums(hashes: Hashes): Uint8Array {
+  const count = bucketCount(hashes);
   const sums = new Uint8Array(count * HASH_BYTES);
-  for (const { hash } of rows.values()) {
-    if (!hash) return new Uint8Array();
-    hash.forEach((byte, at) => (sums[(hash[0]! % count) * HASH_BYTES + at]! ^= byte));
-  }
+  for (const hash of hashes.values())
+    for (let at = 0; at < HASH_BYTES; at++)
+      sums[(hash.charCodeAt(0) % count) * HASH_BYTES + at]! ^= hash.charCodeAt(at);
   return sums;
 }
 
@@ -43,8 +40,16 @@ export function summaryOf(message: Changed): Summary {
     : { whole: message.request !== 0 };
 }
 
-export function entryOf({ url, about: listed }: Entry): ListEntry<object> {
-  const { value, error, excerpt, ...about } = listed as Record<string, Json>;
+/** The hash of the message's entry with that index. */
+export const hashIn = (message: Changed, at: number): string =>
+  String.fromCharCode(
+    ...(summaryOf(message).hashes?.subarray(at * HASH_BYTES, (at + 1) * HASH_BYTES) ?? []),
+  );
+
+/** The entry as a program gets it. */
+export function entryOf({ url, about: listed }: Entry, hasVersions: boolean): ListEntry<object> {
+  const { value, error, excerpt, stamp: _stamp, ...about } = listed as Record<string, Json>;
+  if (!hasVersions) delete about.changed_ms;
   const entry: ListEntry<object> = { url, about, value: value as object };
   if (error) entry.error = errorFrom(error as { code: number; reason: string; message: string });
   if (typeof excerpt === "string") entry.excerpt = excerpt;
@@ -52,45 +57,33 @@ export function entryOf({ url, about: listed }: Entry): ListEntry<object> {
 }
 
 export class HubPage {
-  /** A change replaces the map. */
-  rows: Rows = new Map();
+  members = new Set<string>();
   more = false;
   total: number | null = null;
+  /** Whether the hub has answered it on this connection, and whether a request for that is waiting. */
+  isFollowing = false;
+  isAsking = false;
 
-  restore({ entries, more, total }: StoredPage): void {
-    this.rows = new Map(
-      entries.map((entry) => [entry.url, { listed: entryOf(entry), hash: entry.hash }]),
-    );
-    this.more = more;
-    this.total = total;
-  }
+  /** It begins behind the URL `after`. */
+  constructor(
+    readonly number: number,
+    readonly after: string,
+  ) {}
 
-  /** Returns the entries that have changed, and the URLs that have left. `had`: the rows whose sums the request has sent. */
-  apply(message: Changed, had: Rows): [HashedEntry[], string[]] {
-    const { whole, total = null, hashes, buckets } = summaryOf(message);
-    const before = this.rows;
-    const count = bucketCount(had);
-    const rows = new Map(
-      whole
-        ? buckets && [...had].filter(([, { hash }]) => !buckets.includes(hash![0]! % count))
-        : before,
-    );
-    for (const url of message.removed) rows.delete(url);
-    const changed: HashedEntry[] = [];
-    message.entries.forEach((entry, at) => {
-      const hash = hashes?.slice(at * HASH_BYTES, (at + 1) * HASH_BYTES);
-      const row = { listed: entryOf(entry), hash };
-      const known = before.get(entry.url);
-      const isSame = known && !known.listed.error && equalityDeep(known, row);
-      rows.set(entry.url, isSame ? known : row);
-      if (!isSame) changed.push({ ...entry, hash });
-    });
-    this.rows = rows;
-    this.more = message.more;
-    this.total = total;
-    return [
-      changed,
-      (whole ? [...before.keys()] : message.removed).filter((url) => !rows.has(url)),
-    ];
+  /** Returns the URLs that have left. `had` are the hashes whose sums the request has sent. */
+  apply(message: Changed, had: Hashes): string[] {
+    const { whole, total = null, buckets } = summaryOf(message);
+    const before = this.members;
+    if (whole) {
+      const [count, replaced] = [bucketCount(had), new Set(buckets)];
+      this.members = new Set();
+      for (const [url, hash] of buckets ? had : [])
+        if (!replaced.has(hash.charCodeAt(0) % count)) this.members.add(url);
+    }
+    for (const url of message.removed) this.members.delete(url);
+    for (const { url } of message.entries) this.members.add(url);
+    [this.more, this.total] = [message.more, total];
+    this.isFollowing = true;
+    return (whole ? [...before] : message.removed).filter((url) => !this.members.has(url));
   }
 }

@@ -1,88 +1,99 @@
-// Keeps a current copy of each entry of one list.
-import { monotonicNow } from "../../base/clock.js";
-import type { SynclineError } from "../../base/error.js";
-import type { CopyNote } from "../../storage/copy_notes.js";
-import type { CachedCopies } from "./cached_copies.js";
-import type { HubPage } from "./hub_page.js";
-import type { ListEntry } from "./live_list.js";
-
-/** The objects that are fetched at a time. */
-const BATCH = 64;
-/** Milliseconds between two fetches of one object. */
-const FETCH_PAUSE = 10_000;
+// Brings the copies of one list's entries up to date, and for a kept list stores those that are missing.
+import { SynclineError } from "../../base/error.js";
+import { AT_ONCE } from "../../base/pool.js";
+import { QUIET } from "./fetcher.js";
+import type { Fetcher } from "./fetcher.js";
+import type { HubList } from "./hub_list.js";
+import type { Row, Rows } from "./rows.js";
 
 export class Keeper {
-  /** Why the last fetch of an object has failed. */
-  private readonly errors = new Map<string, SynclineError>();
-  /** When each object was last fetched, the earliest first. */
-  private readonly fetched = new Map<string, number>();
-  private isActive = false;
+  /** The entries whose copies are behind, and those that lack a whole one. */
+  readonly behind = new Set<string>();
+  readonly missing = new Set<string>();
+  /** Why the last fetch of one of those has failed. */
+  readonly failures = new Map<string, SynclineError>();
+  /** Whether the list follows the hub, and its copies have caught up since it began to. */
+  isConfirmed = false;
   private isRunning = false;
-  private timer: ReturnType<typeof setTimeout> | undefined;
+  private retry: ReturnType<typeof setTimeout> | undefined;
 
-  /** `progressed` is called after each batch. */
   constructor(
-    private readonly page: HubPage,
-    private readonly caches: CachedCopies,
-    private readonly progressed: () => void,
+    private readonly list: HubList,
+    private readonly rows: Rows,
+    private readonly fetcher: Fetcher,
   ) {}
 
-  /** Fetches what is not current, until `pause`. */
-  update(): void {
-    this.isActive = true;
-    if (!this.isRunning) void this.run();
+  get isCatchingUp(): boolean {
+    return this.list.isFollowing && this.firstOf([this.behind], 1).length > 0;
   }
 
-  pause(): void {
-    this.isActive = false;
-    this.fetched.clear();
-    clearTimeout(this.timer);
+  isDue(url: string): boolean {
+    return this.behind.has(url) || this.missing.has(url);
   }
 
-  /** An entry that the hub lacks is one of the device's own. */
-  isKept({ url }: ListEntry<object>): boolean {
-    const listed = this.page.rows.get(url)?.listed;
-    return !listed || this.caches.isCurrent(listed);
+  /** Takes the rows that have changed. */
+  update(urls: Iterable<string>): void {
+    const { list, behind, missing, failures } = this;
+    for (const url of urls) {
+      const row = this.rows.all.get(url);
+      const isListed = row !== undefined && list.has(row) && row.hidden !== "gone";
+      behind[isListed && this.fetcher.isBehind(row) ? "add" : "delete"](url);
+      missing[isListed && list.request.keeps && !hasWholeCopy(row) ? "add" : "delete"](url);
+      if (!this.isDue(url)) failures.delete(url);
+      // The hub cannot read an object whose entry has no stamp.
+      else if (!row!.stamp && !row!.wanted && list.errors.has(url))
+        failures.set(url, list.errors.get(url)!);
+    }
+    this.isConfirmed = list.isFollowing && (this.isConfirmed || !this.isCatchingUp);
+    if (list.isFollowing && !this.isRunning && behind.size + missing.size > failures.size)
+      void this.run();
   }
 
-  withError(entry: ListEntry<object>): ListEntry<object> {
-    const error = this.errors.get(entry.url);
-    return error && !this.isKept(entry) ? { ...entry, error } : entry;
+  close(): void {
+    clearTimeout(this.retry);
+  }
+
+  private firstOf(sets: Set<string>[], count: number): string[] {
+    const found = new Set<string>();
+    for (const set of sets)
+      for (const url of set)
+        if (!this.failures.has(url) && found.add(url).size >= count) return [...found];
+    return [...found];
   }
 
   private async run(): Promise<void> {
-    const { fetched, errors } = this;
+    const { list, rows, failures } = this;
     this.isRunning = true;
-    clearTimeout(this.timer);
-    for (let batch; this.isActive && (batch = this.due()).length > 0; this.progressed()) {
-      for (const { url } of batch) fetched.set(url, monotonicNow());
-      const failures = await this.caches.fetch(batch);
-      for (const { url } of batch) errors.delete(url);
+    for (
+      let batch;
+      list.isFollowing && (batch = this.firstOf([this.behind, this.missing], AT_ONCE)).length > 0;
+    ) {
+      const stateOf = (url: string): unknown =>
+        rows.all.get(url)?.wanted ?? rows.all.get(url)?.stamp;
+      const before = batch.map(stateOf);
+      const errors = await this.fetcher.fetch(batch, list.request.keeps);
+      this.update(batch);
       // A lost connection is the list's error.
-      if (this.isActive) for (const [url, error] of failures) errors.set(url, error);
+      for (const [at, url] of list.isFollowing ? batch.entries() : []) {
+        if (this.isDue(url) && (errors.has(url) || stateOf(url) === before[at]))
+          failures.set(
+            url,
+            errors.get(url) ?? new SynclineError(503, "unavailable", `${url} could not be stored`),
+          );
+        rows.notify(url);
+      }
     }
     this.isRunning = false;
-    const [earliest] = fetched.values();
-    if (!this.isActive || earliest === undefined) return;
-    const wait = Math.max(earliest + FETCH_PAUSE - monotonicNow(), FETCH_PAUSE / 10);
-    this.timer = setTimeout(() => this.update(), wait);
+    if (failures.size === 0 || !list.isFollowing) return;
+    clearTimeout(this.retry);
+    this.retry = setTimeout(() => this.retryAll(), QUIET);
   }
 
-  private due(): ListEntry<object>[] {
-    const { fetched } = this;
-    for (const [url, time] of fetched) {
-      if (time > monotonicNow() - FETCH_PAUSE) break;
-      fetched.delete(url);
-    }
-    const batch: ListEntry<object>[] = [];
-    const retries: ListEntry<object>[] = [];
-    for (const [url, { listed }] of this.page.rows) {
-      // The hub cannot read an object whose entry has no version.
-      const hasVersion = (listed.about as CopyNote).version !== undefined;
-      if (fetched.has(url) || !hasVersion || this.caches.isCurrent(listed)) continue;
-      if ((this.errors.has(url) ? retries : batch).push(listed) >= BATCH && batch.length >= BATCH)
-        break;
-    }
-    return [...batch, ...retries].slice(0, BATCH);
+  retryAll(): void {
+    const failed = [...this.failures.keys()];
+    this.failures.clear();
+    this.update(failed);
   }
 }
+
+export const hasWholeCopy = ({ copy }: Row): boolean => copy !== undefined && !copy.only;

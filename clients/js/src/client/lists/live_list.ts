@@ -22,15 +22,27 @@ export interface ListResult<T extends object = Content> {
   total: number | null;
 }
 
+/** One step of a `diff`. "removed" deletes at `from`, "added" inserts at `to`, and "changed" does both. */
+export type EntryChange<T extends object = Content> = { entry: ListEntry<T> } & (
+  | { type: "added"; from: null; to: number }
+  | { type: "removed"; from: number; to: null }
+  | { type: "changed"; from: number; to: number }
+);
+
 export type LiveListEvents<T extends object> = {
   /** One of the list's properties has changed. */
   changed: readonly ListEntry<T>[];
+  /** The steps that turn the previous entries into the present ones. It comes before `changed`. */
+  diff: readonly EntryChange<T>[];
 };
 
 /** @internal */
-export interface ListView<T extends object = object> extends ListResult<T> {
+export interface ListStatus {
+  more: boolean;
+  total: number | null;
   error: SynclineError | null;
   confirmed: boolean;
+  complete: boolean;
   kept: number;
 }
 
@@ -48,20 +60,21 @@ export interface ListLink {
 export const closedList = (): SynclineError =>
   new SynclineError(503, "closed", "the list was closed");
 
-const EMPTY = { entries: [], more: false, total: null, confirmed: false, kept: 0 };
+const EMPTY = { more: false, total: null, confirmed: false, complete: false, kept: 0 };
 
 /** The objects that match a glob and that this identity may read. Get one from `Syncer.watchList`. */
 export class LiveList<T extends object = Content> extends Emitter<LiveListEvents<T>> {
-  private view: ListView<T> = { ...EMPTY, error: null };
+  private shown: readonly ListEntry<T>[] = [];
+  private view: ListStatus = { ...EMPTY, error: null };
 
   /** @internal */
   constructor(private readonly link: ListLink) {
-    super({ changed: 1 });
+    super({ changed: 1, diff: 1 });
   }
 
   /** In the list's order, or else that of their URLs. A change replaces the array and the changed entries. Offline, these are the last known ones. */
   get entries(): readonly ListEntry<T>[] {
-    return this.view.entries;
+    return this.shown;
   }
   /** Whether more objects follow the page. */
   get more(): boolean {
@@ -79,6 +92,10 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
   get confirmed(): boolean {
     return this.view.confirmed;
   }
+  /** Whether it shows all matches of its page: it is confirmed, or a kept list has every object that it could match. */
+  get complete(): boolean {
+    return this.view.complete;
+  }
   /** With the option `keep`: the number of entries whose stored copy is current. */
   get kept(): number {
     return this.view.kept;
@@ -95,7 +112,7 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
   /** Stops following the hub. No event comes afterwards, unless a wipe empties the list. */
   close(): void {
     this.link.unwatch();
-    this.view = { ...this.view, error: closedList(), confirmed: false };
+    this.view = { ...this.view, error: closedList(), confirmed: false, complete: false };
   }
 
   /** Closes the list, and deletes it from the storage, with the copies that only it has kept. Errors: 500, 503. */
@@ -104,14 +121,29 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
     return this.link.deleteStored();
   }
 
-  /** @internal */
-  show(view: ListView<T>): void {
-    this.view = view;
-    this.emit("changed", view.entries);
+  /** @internal Takes the next state, and returns the function that emits it. */
+  show(steps: EntryChange<T>[], entries: ListEntry<T>[], status: ListStatus): () => void {
+    const names = ["more", "total", "error", "confirmed", "complete", "kept"] as const;
+    const differs = steps.length > 0 || names.some((name) => status[name] !== this.view[name]);
+    if (steps.length > 0) this.shown = entries.slice();
+    this.view = status;
+    // A listener may close the list.
+    const isOpen = (): boolean =>
+      this.view.error === status.error || this.view.error?.reason !== "closed";
+    return () => {
+      if (steps.length > 0 && isOpen()) this.emit("diff", steps);
+      if (differs && isOpen()) this.emit("changed", this.shown);
+    };
   }
 
   /** @internal Drops the entries. REQUIRES: it is closed. */
   wiped(): void {
-    this.show({ ...this.view, ...EMPTY });
+    const steps = this.shown.map((entry, from) => ({
+      type: "removed" as const,
+      entry,
+      from,
+      to: null,
+    }));
+    this.show(steps.reverse(), [], { ...this.view, ...EMPTY })();
   }
 }

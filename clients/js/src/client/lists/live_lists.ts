@@ -1,125 +1,242 @@
-// A syncer's live lists. It asks the hub for each, and again on a new connection.
-import { closedError, errorFrom, malformed, SynclineError } from "../../base/error.js";
-import type { Entry, Message } from "../../protocol/codec.js";
-import { atMost, isTransient, RETRY_PAUSE } from "../../protocol/requests.js";
+// A syncer's lists: opens and reads them, and brings all of them up to date in the same turn.
+import { closedError, malformed } from "../../base/error.js";
+import type { SynclineError } from "../../base/error.js";
+import { pooled } from "../../base/pool.js";
+import type { Message } from "../../protocol/codec.js";
+import { atMost, isTransient } from "../../protocol/requests.js";
 import { checkLimit, ListRequest } from "../../query/list_request.js";
 import type { WatchListOptions } from "../../query/list_request.js";
-import { comparisonOf } from "../../query/order.js";
+import { sorted } from "../../query/order.js";
+import { Selector } from "../../query/selector.js";
+import type { Store } from "../../storage/store.js";
+import { listId } from "../../storage/stored_rows.js";
+import type { Wire } from "../../replica/wire.js";
+import { throwIfPassing } from "../catch_up.js";
+import type { CatchUp } from "../catch_up.js";
 import type { Session } from "../session.js";
-import { bucketSums, entryOf, summaryOf } from "./hub_page.js";
+import type { Subscriptions } from "../subscriptions.js";
+import { CopyRows } from "./copy_rows.js";
+import { Fetcher } from "./fetcher.js";
+import type { HubList } from "./hub_list.js";
+import { entryOf, summaryOf } from "./hub_page.js";
 import type { Changed } from "./hub_page.js";
-import { ListState } from "./list_state.js";
-import type { ListSources } from "./list_state.js";
 import { closedList, LiveList } from "./live_list.js";
-import type { ListResult } from "./live_list.js";
+import type { ListResult, ListStatus } from "./live_list.js";
+import { RowLoader } from "./row_loader.js";
+import { Rows } from "./rows.js";
+import type { Row } from "./rows.js";
+import { offlineError, Sources } from "./sources.js";
+import { View } from "./view.js";
 
 /** Milliseconds without an answer until a ping is sent, and until its lateness means a dead link. */
 const PING_AFTER = 500;
 const PING_WAIT = 3000;
 
 export class LiveLists {
-  private readonly watched = new Map<number, ListState>();
-  private readonly retries = new Map<number, ReturnType<typeof setTimeout>>();
-  private lastNumber = 0;
-  private isConnected = false;
+  readonly loader: RowLoader;
+  private readonly rows: Rows;
+  private readonly copyRows: CopyRows;
+  private readonly fetcher: Fetcher;
+  private readonly sources: Sources;
+  private readonly shown = new Map<View, LiveList<object>>();
+  /** Each is called after the next update. */
+  private readonly waits = new Set<() => void>();
+  private isDue = false;
 
   constructor(
     private readonly session: Session,
-    private readonly sources: ListSources,
-    private readonly save: () => Promise<void>,
-  ) {}
+    wire: Wire,
+    private readonly store: Store | null,
+    copies: Subscriptions,
+    catchUp: CatchUp,
+  ) {
+    const isLeaving = (url: string): boolean =>
+      wire.leaving.has(url) || copies.requests.isDeleting(url);
+    const isUnsent = (url: string): boolean => wire.leaving.has(url) || copies.status.isUnsent(url);
+    const rows = (this.rows = new Rows(store, { isLeaving, isUnsent }));
+    const copyRows = (this.copyRows = new CopyRows(rows, copies, store, wire));
+    const lists = new Map<string, HubList>();
+    const { caches } = (this.loader = new RowLoader(rows, copyRows, copies, store, lists));
+    this.fetcher = new Fetcher({ session, store, copies, catchUp, rows, copyRows, caches });
+    this.sources = new Sources(session, rows, store !== null, this.fetcher, caches, lists);
+    rows.onChange = () => this.updateSoon();
+    rows.onOverdue = (row) => this.sources.overdue(row);
+    wire.onTouch.push((url, change) => {
+      if (!this.loader.isLoaded) return this.loader.noteEarly(url, change);
+      copyRows.touch(url, change);
+      this.updateSoon();
+    });
+  }
 
   async open(glob: string, options: WatchListOptions): Promise<LiveList<object>> {
-    const request = new ListRequest(++this.lastNumber, glob, options);
-    if (request.keeps && !(this.sources.storedLists && request.key))
+    const request = new ListRequest(glob, options);
+    if (request.keeps && !(this.store && request.key))
       throw malformed('"keep" needs the option "storage", and no "search"');
-    const list: LiveList<object> = new LiveList({
-      resize: (limit) => this.resize(request.number, limit),
-      unwatch: () => this.unwatch(state),
-      deleteStored: () => this.deleteStored(state),
+    const view = new View(request, new Selector(request), this.rows);
+    const list = new LiveList<object>({
+      resize: (limit) => this.resize(view, limit),
+      unwatch: () => this.unwatch(view),
+      deleteStored: () => this.deleteStored(request),
     });
-    const state = new ListState(request, list, this.sources);
+    this.shown.set(view, list);
     try {
-      await state.load(Array.from(this.watched.values(), ({ id }) => id ?? ""));
-      await this.start(state);
-      if (this.session.state() === "closed") throw closedError();
+      await this.prepare(view);
+      this.sources.assign(view);
+      await this.awaitPage(view);
+      this.requireOpen();
     } catch (error) {
-      // After a timeout, the hub may still open it.
-      this.unwatch(state);
+      this.unwatch(view);
       throw error;
     }
+    view.isStarted = true;
+    this.update();
     return list;
   }
 
   async read(glob: string, options: WatchListOptions): Promise<ListResult<object>> {
-    const request = new ListRequest(++this.lastNumber, glob, options);
+    const request = new ListRequest(glob, options);
     if (request.keeps) throw malformed('"keep" needs watchList()');
-    const answer = (await this.session.requests
-      .send(request.query({ once: true }), { repeatable: true })
+    const { session, store } = this;
+    const isOffline =
+      store && session.state() !== "connected" && (await session.attempted()) !== "connected";
+    const local = isOffline && (await this.readCovered(glob, options));
+    if (local) return local;
+    const list = this.sources.nextNumber();
+    const { page, limit } = request;
+    const query = {
+      type: "watch_query",
+      list,
+      ...page,
+      limit,
+      options: { ...request.options, once: true },
+    } as const;
+    const answer = (await session.requests
+      .send(query, { repeatable: true })
       .catch((error: SynclineError) => {
-        this.sendUnwatch(request.number);
+        session.link.send({ type: "unwatch_list", request: 0, list });
         throw error;
       })) as Changed;
+    const { paths, hasVersions } = new Selector(request);
+    await this.catchUpWith(answer, paths);
     return {
-      entries: answer.entries.map(entryOf).sort(comparisonOf(request.order)),
+      entries: sorted(
+        answer.entries.map((entry) => entryOf(entry, hasVersions)),
+        request.order,
+      ),
       more: answer.more,
       total: summaryOf(answer).total ?? null,
     };
   }
 
-  /** The hub's entry of an object in an open list, or else in a stored one. */
-  async find(url: string): Promise<Entry | undefined> {
-    const open = [...this.watched.values()].find(({ page }) => page.rows.has(url));
-    return open?.page.rows.get(url)?.listed ?? this.sources.storedLists?.find(url);
+  /** The row of an object that the hub has listed, and that is not known to be gone. */
+  async listed(url: string): Promise<Row | undefined> {
+    await this.loader.load();
+    const row = this.rows.all.get(url);
+    return row && !row.hidden && Object.keys(row.lists).length > 0 ? row : undefined;
   }
 
-  /** Takes the messages `list_changed`, `query_changed` and `list_ended`. */
+  /** Notes that the device no longer has the copy. */
+  async forgot(url: string): Promise<void> {
+    await this.loader.load();
+    this.copyRows.update();
+    await this.copyRows.derive(url);
+  }
+
   received(message: Extract<Message, { list: number }>): void {
-    const state = this.watched.get(message.list);
-    if (message.type === "list_changed" || message.type === "query_changed") state?.apply(message);
-    else if (state && message.type === "list_ended") this.fail(state, errorFrom(message));
+    for (const list of this.sources.lists.values()) list.received(message);
   }
 
   connected(): void {
-    this.isConnected = true;
-    for (const state of this.watched.values()) this.reopen(state);
+    this.sources.connected();
+    this.updateSoon();
   }
 
   disconnected(error: SynclineError): void {
-    this.isConnected = false;
-    const isAttempt = this.session.state() === "connecting";
-    for (const state of [...this.watched.values()])
-      if (!isAttempt || state.list.confirmed) this.fail(state, error);
+    this.sources.disconnected(error);
   }
 
   close(): void {
-    for (const { list } of [...this.watched.values()]) list.close();
+    this.rows.close();
+    this.copyRows.close();
+    for (const list of [...this.shown.values()]) list.close();
+    this.updateSoon();
   }
 
-  /** Resolves when the list has the hub's page, or what the device knows in its place. */
-  private async start(state: ListState): Promise<void> {
-    const { session } = this;
-    if (state.id === null) return this.ask(state, { isFirst: true, repeatable: true });
-    const isAtOnce = state.hasPage;
-    if (!isAtOnce && !this.isConnected) await session.attempted();
-    if (!isAtOnce && ["refused", "closed"].includes(session.state()))
-      return this.ask(state, { isFirst: true });
-    const asked = !isAtOnce && this.isConnected ? this.ask(state, { isFirst: true }) : null;
-    if (asked && (await this.isAnswered(asked))) return;
-    this.watched.set(state.request.number, state);
-    const isLate = asked && this.isConnected;
-    if (isLate) asked.catch((error: SynclineError) => this.fail(state, error));
-    else if (this.isConnected) this.reopen(state);
-    const isOffline = !this.isConnected && !(isAtOnce && session.state() === "connecting");
-    if (isLate || isOffline)
-      state.fail(new SynclineError(503, "unavailable", "not connected to the hub"));
-    await state.standIn();
+  private requireOpen(): void {
+    if (this.session.state() === "closed") throw closedError();
   }
 
-  /** Resolves to false if the connection ends first, or seems dead. Otherwise it fails with `asked`. */
-  private async isAnswered(asked: Promise<void>): Promise<boolean> {
+  private async prepare({ selector }: View): Promise<void> {
+    this.requireOpen();
+    await this.loader.load();
+    this.rows.selectors.add(selector);
+    await this.copyRows.prepare(selector);
+    this.requireOpen();
+  }
+
+  private async readCovered(
+    glob: string,
+    options: WatchListOptions,
+  ): Promise<ListResult<object> | null> {
+    await this.loader.load();
+    if (
+      this.sources.keptSets.covering(new Selector(new ListRequest(glob, options)).scope).length ===
+      0
+    )
+      return null;
+    const list = await this.open(glob, options);
+    const { entries, more, total, complete } = list;
+    list.close();
+    return complete ? { entries, more, total } : null;
+  }
+
+  /** Resolves when the device's copies have all that the hub's entries show. */
+  private async catchUpWith({ entries }: Changed, paths: string[]): Promise<void> {
+    const { rows } = this;
+    await this.loader.load();
+    const known = entries.filter(
+      ({ url }) => rows.all.has(url) && !(rows.ahead.has(url) && rows.all.get(url)!.hidden),
+    );
+    const merged = known.map((entry) => rows.merge(entry, paths));
+    for (const row of merged) if (!row.copy || row.wanted) rows.commit(row);
+    await pooled(
+      merged.filter(({ wanted }) => wanted),
+      ({ url }) => this.fetcher.refresh(url).catch(throwIfPassing),
+    );
+  }
+
+  /** Resolves when the view has the hub's page, or may show what the device knows in its place. */
+  private async awaitPage(view: View): Promise<void> {
+    const { session, store } = this;
+    const { hubList, keeper } = view.source!;
+    const isCovered = this.sources.keptSets.covering(view.selector.scope).length > 0;
+    if (!view.isAsked || isCovered || (this.rows.heads.has(hubList.id) && !hubList.isFollowing))
+      return;
+    if (store && session.state() === "connecting" && (await session.attempted()) === "connecting")
+      return hubList.fail(offlineError());
+    const answered = this.until(
+      () => keeper.isConfirmed || hubList.error !== null || view.source!.hubList !== hubList,
+    );
+    if (!(store ? await this.isAlive(answered) : await answered.then(() => true)))
+      return hubList.fail(offlineError());
+    const { error } = hubList;
+    if (error && !(store && isTransient(error) && session.state() !== "connected")) throw error;
+  }
+
+  /** Resolves after the first update at which `isOver` holds, or when the syncer has closed. */
+  private until(isOver: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const check = (): unknown =>
+        (isOver() || this.session.state() === "closed") && this.waits.delete(check) && resolve();
+      this.waits.add(check);
+      this.updateSoon();
+    });
+  }
+
+  /** Resolves to true after `work`, or to false if the connection seems dead before that. */
+  private async isAlive(work: Promise<void>): Promise<boolean> {
     let isSettled = false;
-    const settled = Promise.allSettled([asked]).then(() => (isSettled = true));
+    const settled = work.then(() => (isSettled = true));
     for (let isAlive = true; isAlive && !isSettled;) {
       await atMost(PING_AFTER, settled);
       if (isSettled) break;
@@ -127,82 +244,73 @@ export class LiveLists {
       const pong = this.session.requests.ping().then(() => (isAlive = true));
       await atMost(PING_WAIT, Promise.race([settled, pong]));
     }
-    const isLost = (error: SynclineError): false => {
-      if (this.isConnected || !isTransient(error)) throw error;
-      return false;
-    };
-    return isSettled && asked.then(() => true, isLost);
+    return isSettled;
   }
 
-  /** Applies the answer. With `isFirst`, that makes the list one of the watched. */
-  private async ask(
-    state: ListState,
-    { isFirst = false, resizes = false, repeatable = false } = {},
-  ): Promise<void> {
-    const { request } = state;
-    const had = resizes ? new Map() : state.page.rows;
-    const answered = (answer: Message): void => {
-      if (isFirst && state.list.error?.reason !== "closed") this.watched.set(request.number, state);
-      if (this.watched.has(request.number)) state.apply(answer as Changed, had);
-      else this.sendUnwatch(request.number);
-    };
-    const query = request.query({ have: bucketSums(had), ...(resizes && { resize: true }) });
-    await this.session.requests.send(query, { repeatable, answered });
+  private updateSoon(): void {
+    if (!this.isDue) queueMicrotask(() => this.isDue && this.update());
+    this.isDue = true;
   }
 
-  private async resize(number: number, limit: number): Promise<void> {
+  private update(): void {
+    const { sources } = this;
+    this.isDue = true;
+    if (this.session.state() !== "closed") this.copyRows.update();
+    const urls = this.rows.takeChanged();
+    this.isDue = false;
+    sources.update(urls);
+    const views = [...this.shown].filter(([view]) => view.source);
+    for (const [view] of views) sources.assign(view);
+    const events = views
+      .filter(([view]) => view.isStarted)
+      .map(([view, list]) => list.show(view.update(urls), view.entries, this.stateOf(view)));
+    sources.check();
+    for (const check of [...this.waits]) check();
+    for (const emit of events) emit();
+  }
+
+  private stateOf(view: View): ListStatus {
+    const { hubList, keeper } = view.source!;
+    const confirmed = keeper.isConfirmed;
+    const isCovered = !confirmed && this.sources.keptSets.covering(view.selector.scope).length > 0;
+    return {
+      ...view.summary(isCovered),
+      error: hubList.error,
+      confirmed,
+      complete: isCovered || (confirmed && (view.isAsked || keeper.failures.size === 0)),
+      kept: view.request.keeps ? view.entries.length - view.unkept.size : 0,
+    };
+  }
+
+  private async resize(view: View, limit: number): Promise<void> {
     checkLimit(limit);
-    const state = this.watched.get(number);
-    if (!state) throw closedList();
-    const { request } = state;
-    request.limit = limit;
-    if (!state.list.confirmed) state.show();
-    try {
-      await this.ask(state, { resizes: true, repeatable: true });
-    } catch (error) {
-      if (!this.watched.has(number)) throw closedList();
-      const { reason } = error as SynclineError;
-      // A new connection has opened the list again, behind this request.
-      if (reason === "cancelled") return this.resize(number, request.limit);
-      throw error;
-    }
+    if (!this.shown.has(view)) throw closedList();
+    view.limit = limit;
+    await this.until(() => true);
+    if (!this.shown.has(view)) throw closedList();
+    const { hubList, keeper, owners } = view.source!;
+    const isCovered = !hubList.isFollowing && this.stateOf(view).complete;
+    if (!view.isAsked) return;
+    const resized = hubList.resize(Math.max(...Array.from(owners, (owner) => owner.limit)));
+    if (isCovered) return void resized.catch(() => {});
+    await resized.catch((error: unknown) =>
+      Promise.reject(this.shown.has(view) ? error : closedList()),
+    );
+    await this.until(() => !keeper.isCatchingUp);
   }
 
-  private reopen(state: ListState): void {
-    this.ask(state).catch((error: SynclineError) => this.fail(state, error));
+  private unwatch(view: View): void {
+    this.shown.delete(view);
+    this.rows.selectors.delete(view.selector);
+    this.sources.release(view);
   }
 
-  private fail(state: ListState, error: SynclineError): void {
-    const { number } = state.request;
-    if (!this.watched.has(number)) return;
-    clearTimeout(this.retries.get(number));
-    if (this.isConnected)
-      this.retries.set(
-        number,
-        setTimeout(() => this.reopen(state), RETRY_PAUSE),
-      );
-    state.fail(error);
-  }
-
-  private unwatch(state: ListState): void {
-    const { number } = state.request;
-    clearTimeout(this.retries.get(number));
-    this.retries.delete(number);
-    this.watched.delete(number);
-    state.close();
-    this.sendUnwatch(number);
-  }
-
-  private sendUnwatch(list: number): void {
-    if (this.isConnected) this.session.link.send({ type: "unwatch_list", request: 0, list });
-  }
-
-  private async deleteStored({ id, request }: ListState): Promise<void> {
-    if (this.session.state() === "closed") throw closedError();
+  private async deleteStored({ key, keeps }: ListRequest): Promise<void> {
+    this.requireOpen();
     // Another open list of the same query goes on storing its changes.
-    if (!id || [...this.watched.values()].some((other) => other.id === id)) return;
-    await this.sources.storedLists!.delete(id);
-    if (request.keeps) await this.sources.cachedCopies!.sweep();
-    await this.save();
+    if (!this.store || !key || this.sources.lists.has(listId(key))) return;
+    this.rows.deleteList(listId(key));
+    if (keeps) await this.fetcher.evict(this.loader.caches);
+    await this.store.verify();
   }
 }

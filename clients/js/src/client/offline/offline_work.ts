@@ -14,7 +14,6 @@ import { lacksGrant } from "../../replica/grant.js";
 import { PendingDeletion } from "../../replica/pending_deletion.js";
 import type { Wire } from "../../replica/wire.js";
 import type { LiveLists } from "../lists/live_lists.js";
-import type { LocalCopies } from "../lists/local_copies.js";
 import type { Session } from "../session.js";
 import type { Subscriptions } from "../subscriptions.js";
 import type { Attachments } from "./attachments.js";
@@ -22,8 +21,6 @@ import type { StoredRequests } from "./stored_requests.js";
 
 export class OfflineWork {
   private readonly requests: StoredRequests;
-  /** The objects that have a `delete` in progress. */
-  private readonly deleting = new Set<string>();
 
   constructor(
     private readonly session: Session,
@@ -31,14 +28,13 @@ export class OfflineWork {
     private readonly store: Store | null,
     private readonly attachments: Attachments,
     private readonly copies: Subscriptions,
-    private readonly localCopies: LocalCopies,
     private readonly lists: LiveLists,
   ) {
     const requests = (this.requests = attachments.requests);
     requests.owner = {
       isConnected: () => session.state() === "connected",
       carryOut: (request, signal) => this.carryOut(request, signal),
-      mustWait: ({ file, url }) => !!file && (this.deleting.has(url) || requests.isDeleting(url)),
+      mustWait: ({ file, url }) => !!file && (wire.leaving.has(url) || requests.isDeleting(url)),
       rejects: (request, error) => this.reject(request, error),
     };
     requests.on("changed", (url) => {
@@ -50,13 +46,15 @@ export class OfflineWork {
 
   /** As `Syncer.delete`. */
   async delete(name: string): Promise<void> {
-    const { session, deleting, localCopies } = this;
+    const { session, wire } = this;
     const url = objectUrl(name);
     const store = async (): Promise<boolean> =>
       session.state() !== "closed" && this.storeDeletion(url);
-    deleting.add(url);
-    localCopies.leaving.add(url);
-    localCopies.touch(url);
+    const object = this.copies.get(url)?.object;
+    // The edits of this turn go first.
+    object?.seal();
+    wire.leaving.add(url);
+    wire.touch(url);
     try {
       if (this.store && session.state() !== "connected") {
         let decide!: () => void;
@@ -75,12 +73,13 @@ export class OfflineWork {
         throw error;
       }
       this.cancelFiles(url);
-      localCopies.touch(url, "gone");
+      if (object?.replica.lineage.confirmed && this.copies.get(url)?.object === object)
+        object.end(new SynclineError(410, "gone", `${url} was deleted`));
+      wire.touch(url, "gone");
       if (!this.copies.get(url)) await this.deleteCopy(url);
     } finally {
-      deleting.delete(url);
-      localCopies.leaving.delete(url);
-      localCopies.touch(url);
+      wire.leaving.delete(url);
+      wire.touch(url);
       this.requests.sendNext();
     }
   }
@@ -109,7 +108,7 @@ export class OfflineWork {
     // The object at that URL is not the one that a `create` has made.
     if (!object && creation && !decodeRecord<Creation>(creation).orOpen) return null;
     const base = object && baseOf(decodeRecord<{ incarnation: string }>(object).incarnation);
-    const about = (await this.lists.find(url))?.about as Partial<Description> | undefined;
+    const about = (await this.lists.listed(url))?.about as Partial<Description> | undefined;
     return base || about?.created_ms ? { base, createdMs: about?.created_ms } : null;
   }
 
@@ -131,8 +130,8 @@ export class OfflineWork {
     throwIfAborted(signal);
     await this.deleteCopy(url);
     this.cancelFiles(url);
-    const { localCopies } = this;
-    return () => (isGone ? localCopies.touch(url, "gone") : localCopies.forget(url));
+    return () =>
+      isGone ? this.wire.touch(url, "gone") : void this.lists.forgot(url).catch(() => {});
   }
 
   /** An upload's question waits behind the object's creation. */
