@@ -32,7 +32,7 @@ function App() {
     <>
       <Sidebar current={id} onError={setFailure} />
       <main>
-        {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Searching, sharing and new card numbers need the hub.</p>}
+        {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Sharing and new card numbers need the hub.</p>}
         {failure && <p role="alert">{failure.message} <button onClick={() => setFailure(null)}>Dismiss</button></p>}
         <RejectedEdits onError={setFailure} />
         {object && !error
@@ -45,17 +45,16 @@ function App() {
 
 function Sidebar({ current, onError }: { current: string; onError: (error: Error) => void }) {
   const [search, setSearch] = useState("");
-  const online = useOnline();
   const status = useSyncStatus(syncer);
-  const isSearching = search !== "" && online;
-  // The kept list stays open during a search, because it refreshes the stored boards.
+  const isSearching = search !== "";
+  // The kept list stays open during a search, because the search reads its stored boards.
   const all = useList<Board>(syncer, `${BOARDS}*`, { only: ["/title", "/progress"], keep: true });
   const found = useList<Board>(syncer, isSearching ? `${BOARDS}*` : null, { only: ["/title", "/progress"], search, searchIn: SEARCHED });
   const { entries, loading, error } = isSearching ? found : all;
   return (
     <nav>
       <h1>Boards</h1>
-      <input type="search" aria-label="Search" placeholder="Search" disabled={!online} value={search} onChange={({ target }) => setSearch(target.value)} />
+      <input type="search" aria-label="Search" placeholder="Search" value={search} onChange={({ target }) => setSearch(target.value)} />
       {entries.map(({ url, value: { title, progress }, excerpt }) => (
         <a key={url} href={`#${url.slice(BOARDS.length)}`} aria-current={url === BOARDS + current}>
           {title || "Untitled"} {progress && <small>{progress.done}/{progress.total} done</small>}{excerpt && <q>{excerpt}</q>}

@@ -461,7 +461,7 @@ test("a board with a card and a photo is added offline, and reaches the hub whil
   assert.deepEqual(Buffer.from(await response.arrayBuffer()), bytes);
 });
 
-test("the search finds titles and descriptions, shows them as text, and needs the hub", async () => {
+test("the search finds titles and descriptions, shows them as text, and works offline", async () => {
   const search = alice.getByLabel("Search");
   await search.pressSequentially("oak bea");
   await lists(alice, "Fence 2/5 doneUse oak beams!!?");
@@ -471,10 +471,9 @@ test("the search finds titles and descriptions, shows them as text, and needs th
   await says(alice, "No board matches.");
   await lists(alice);
   await alice.setOnline(false);
-  await lists(alice, "Fence 2/5 done", "Shed 0/1 done");
-  assert.ok(await search.isDisabled());
+  await search.fill("oak");
+  await lists(alice, "Fence 2/5 doneUse oak beams!!?");
   await alice.setOnline(true);
-  await lists(alice);
   await search.clear();
   await lists(alice, "Fence 2/5 done", "Shed 0/1 done");
 });
