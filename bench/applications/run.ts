@@ -1,6 +1,7 @@
 // Measures what files, live lists and members cost a hub, and prints a table. README.md has the method.
 import { parseOptions, SYNCLINE } from "../lib/options.js";
 import { targetTable } from "../lib/table.js";
+import { measureDevice } from "./device.js";
 import { measureDeletions, measureFiles } from "./files.js";
 import { measureGroups } from "./groups.js";
 import { measureLists } from "./lists.js";
@@ -10,7 +11,7 @@ import { measureSidebar } from "./sidebar.js";
 import { measureThumbnails } from "./thumbnails.js";
 import { measureWorkspace } from "./workspace.js";
 
-const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,queries,large-queries,sidebar,members,groups,workspace", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 3, objects: 10_000, jobs: "files,deletions,thumbnails,lists,queries,large-queries,sidebar,members,groups,workspace,device", syncline: SYNCLINE });
 const report = targetTable();
 
 if (given.jobs.includes("files")) await measureFiles(given.syncline, given.rounds, report);
@@ -23,3 +24,4 @@ if (given.jobs.includes("sidebar")) await measureSidebar(given.syncline, given.r
 if (given.jobs.includes("members")) await measureMembers(given.syncline, given.rounds, report);
 if (given.jobs.includes("groups")) await measureGroups(given.syncline, given.rounds, report);
 if (given.jobs.includes("workspace")) await measureWorkspace(given.syncline, given.rounds, report);
+if (given.jobs.includes("device")) await measureDevice(given.syncline, given.rounds, given.objects, report);
