@@ -68,7 +68,7 @@ set(SYNCLINE_PUBLIC_content relative_position)
 set(SYNCLINE_PUBLIC_doc doc doc_awareness doc_types doc_undo)
 set(SYNCLINE_PUBLIC_object conflict counter data_object draft_base files live_text live_xml observer ordered_list set target tree)
 set(SYNCLINE_PUBLIC_sync list_result sync_status)
-set(SYNCLINE_PUBLIC_syncline chrono_values described described_values live_list nlohmann_json peer peer_commands pending
+set(SYNCLINE_PUBLIC_syncline chrono_values described described_values hold live_list nlohmann_json peer peer_commands pending
   syncer syncline undo_history versions)
 
 # syncline_layer(NAME SOURCES file... [LINK lib...] [PUBLIC_LINK lib...])

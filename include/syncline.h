@@ -64,7 +64,7 @@ enum {
 /// One identity's connection to a hub. Releasing it waits up to 2 s for acknowledgements, and fails
 /// unfinished requests. Its objects stay readable, and writes give SYNCLINE_UNAVAILABLE.
 typedef struct syncline_syncer syncline_syncer;
-/// A data object. Releasing it does not unsubscribe.
+/// A data object. Releasing it does not unsubscribe, but ends its hold if it has one.
 typedef struct syncline_object syncline_object;
 /// A registered callback. Releasing it waits for a call on another thread, and none follows.
 typedef struct syncline_listener syncline_listener;
@@ -159,8 +159,12 @@ SYNCLINE_API int syncline_on(syncline_syncer* syncer, syncline_object* object, c
 /// Watches the objects that match `glob`, until the listener is released. `options` may be NULL, or
 /// has "only", "after", "limit", "where", "order", "search", "search_in", "count", "versions" and
 /// "keep" (docs/reference/queries.md). It does not wait. The callback gets {"entries", "more",
-/// "total", "error", "confirmed", "kept"} with the first page and at each change. While "error" is
-/// not null, the entries are the last known ones, and the list tries again.
+/// "total", "error", "confirmed", "complete", "kept"} with the first page and at each change. While
+/// "error" is not null, the entries are those that the device knows, and the list tries again.
+///
+/// With the option "diff", the member "diff" replaces "entries". It has the steps {"type", "entry",
+/// "from", "to"} since the last call, in order: "removed" deletes at "from", "added" inserts at
+/// "to", and "changed" does both.
 SYNCLINE_API int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* options,
                                      const syncline_callback* callback,
                                      syncline_listener** listener, char** out);
@@ -194,9 +198,19 @@ SYNCLINE_API int syncline_open(syncline_syncer* syncer, const char* url, const c
                                const char* options, const syncline_callback* done,
                                syncline_object** object, char** out);
 /// The same for an object that must exist. Option: only, an array of the paths to subscribe to.
+/// With the option hold, each handle counts as one use until it is released. The copy then has the
+/// paths of all its holders, and ends once it is neither held nor subscribed.
 SYNCLINE_API int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                                     const syncline_callback* done, syncline_object** object,
                                     char** out);
+/// Edits objects that need not be open. `urls` is a JSON array. It calls `body` for each, as a
+/// transaction and as a callback; a nonzero result rolls that one back. Do not keep or release the
+/// handle that `body` gets. With a data file this works offline, and completes when the edits are
+/// saved. Result: [{"url", "error"}] for the objects that are left as they were.
+SYNCLINE_API int syncline_change(syncline_syncer* syncer, const char* urls,
+                                 int (*body)(void* context, const char* url,
+                                             syncline_object* object),
+                                 void* context, const syncline_callback* done, char** out);
 /// Ends the program's object once the hub has its edits. The copy stays in the data file;
 /// syncline_forget() deletes it.
 SYNCLINE_API int syncline_unsubscribe(syncline_syncer* syncer, const char* url,

@@ -3,6 +3,8 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string_view>
 #include <utility>
 
 #include "adapters/asio/system.hpp"
@@ -84,11 +86,13 @@ class ListPrinter {
     if (std::exchange(is_interrupted_, list.error.has_value()) != list.error.has_value())
       note(list.error ? "the list is out of date (" + list.error->message() + "); reconnecting"
                       : "the list is current again");
-    const ListResult& sorted = list.result();
+    const ListResult& sorted = list.result;
     if (!std::exchange(has_more_, sorted.more) && sorted.more) note_more();
     std::string out;
+    std::set<std::string_view> urls;
+    for (const ListEntry& entry : sorted.entries) urls.insert(entry.url);
     std::erase_if(lines_, [&](const auto& line) {
-      if (list.page->rows.contains(line.first)) return false;
+      if (urls.contains(line.first)) return false;
       out += encoding::write_json(Value::object({{"url", line.first}, {"removed", true}})) + "\n";
       return true;
     });

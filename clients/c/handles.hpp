@@ -22,6 +22,8 @@ struct Held {
   std::variant<Syncer, DataObject, Handle, AnyQuestion, UndoHistory, named::Running> value;
   /// That of its syncer.
   JsonForm form;
+  /// For an object that is held.
+  Handle hold = {};
   int forks = fork_count();
 
   /// A forked child has none of the syncer's threads, which may have held its locks.
@@ -33,6 +35,11 @@ template <typename Opaque = void, typename T>
 Opaque* new_handle(T value, JsonForm form = {}) {
   return reinterpret_cast<Opaque*>(
       new Held{decltype(Held::value)(std::in_place_type<T>, std::move(value)), form});
+}
+
+template <typename Opaque = void>
+Opaque* new_handle(Hold hold, JsonForm form) {
+  return reinterpret_cast<Opaque*>(new Held{std::move(hold.object), form, std::move(hold.handle)});
 }
 
 /// Returns what a handle owns. Throws kMalformed for NULL or another type, and kUnavailable

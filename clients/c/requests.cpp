@@ -138,16 +138,26 @@ int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* o
                         char** out) {
   return add_listener(callback, listener, out, [&](const Receiver& receiver) {
     const JsonForm form = form_of(syncer);
-    const JsonArguments given(*named::find_request("read_list"), options, form, nullptr);
+    Value parameters = Value::parse(named::find_request("read_list")->parameters);
+    parameters.set("diff", false);
+    const JsonArguments given({"watch_list", parameters.to_json(), nullptr}, options, form,
+                              nullptr);
     if (given.has("glob")) throw_invalid("options", "pass the glob as its own parameter");
-    return follow_list(held(syncer), required(glob, "glob"), named::list_options(given),
-                       [receiver, form](const detail::ListState& list) {
-                         Value state = named::list_value(list.result);
-                         state.set("error", list.error ? notices::to_value(*list.error) : Value());
-                         state.set("confirmed", list.confirmed);
-                         state.set("kept", list.kept);
-                         receiver.send(form.tagged(std::move(state)));
-                       });
+    const auto show = [receiver, form,
+                       wants_steps = given.flag("diff")](const detail::ListState& list) {
+      const auto& [entries, more, total] = list.result;
+      Value state = Value::object();
+      wants_steps ? state.set("diff", named::steps_value(list.steps()))
+                  : state.set("entries", named::entries_value(entries));
+      state.set("more", more);
+      state.set("total", total ? Value(*total) : Value());
+      state.set("error", list.error ? notices::to_value(*list.error) : Value());
+      state.set("confirmed", list.confirmed);
+      state.set("complete", list.complete);
+      state.set("kept", list.kept);
+      receiver.send(form.tagged(std::move(state)));
+    };
+    return follow_list(held(syncer), required(glob, "glob"), named::list_options(given), show);
   });
 }
 

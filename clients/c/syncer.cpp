@@ -1,5 +1,7 @@
 // The C functions that start a syncer, and manage its subscriptions and rejected edits.
+#include <algorithm>
 #include <map>
+#include <mutex>
 
 #include "results.hpp"
 #include "syncline/edition.hpp"
@@ -71,23 +73,38 @@ CreateOptions create_options(const char* json) {
   return options;
 }
 
-/// As request(), for one whose result is an object.
+/// Gives the object of `pending` to `receiver`, or else waits for it.
+template <typename Opened>
+void hand_over(Pending<Opened> pending, const Receiver& receiver, syncline_object** object,
+               const JsonForm& form) {
+  if (!receiver) return void(*object = new_handle<syncline_object>(pending.get(), form));
+  pending.then([receiver, form](
+                   Opened opened) { receiver.send(nullptr, new_handle(std::move(opened), form)); },
+               [receiver](const Error& error) { receiver.fail(error); });
+}
+
+/// As request(), for one whose result is an object. `start` gets a function that takes its Pending.
 template <typename Start>
 int request_object(const syncline_callback* done, syncline_object** object, char** out,
                    JsonForm form, const Start& start) noexcept {
   if (object != nullptr) *object = nullptr;
   return guarded(out, [&] {
-    if (const Receiver receiver{done}) {
-      start().then(
-          [receiver, form](const DataObject& opened) {
-            receiver.send(nullptr, new_handle(opened, form));
-          },
-          [receiver](const Error& error) { receiver.fail(error); });
-    } else {
-      required(object, "object");
-      *object = new_handle<syncline_object>(start().get(), form);
-    }
+    const Receiver receiver(done);
+    if (!receiver) required(object, "object");
+    start([&](auto pending) { hand_over(std::move(pending), receiver, object, form); });
   });
+}
+
+/// What a waiting syncline_change() shares with its function.
+struct ChangeCall {
+  std::recursive_mutex mutex;
+  bool is_abandoned = false;
+};
+
+Value failures_value(const std::vector<ChangeFailure>& failures) {
+  Value::Array all;
+  for (const auto& [url, error] : failures) all.push_back(notices::notice_of(url, error));
+  return all;
 }
 
 }  // namespace
@@ -162,21 +179,58 @@ int syncline_rekey_data(const char* path, const char* old_key, const char* new_k
 int syncline_open(syncline_syncer* syncer, const char* url, const char* initial,
                   const char* options, const syncline_callback* done, syncline_object** object,
                   char** out) {
-  return request_object(done, object, out, form_of(syncer), [&] {
-    return held(syncer).open(required(url, "url"),
-                             initial ? form_of(syncer).read(initial, "initial") : Value::object(),
-                             create_options(options));
+  return request_object(done, object, out, form_of(syncer), [&](const auto& deliver) {
+    deliver(held(syncer).open(required(url, "url"),
+                              initial ? form_of(syncer).read(initial, "initial") : Value::object(),
+                              create_options(options)));
   });
 }
 
 int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                        const syncline_callback* done, syncline_object** object, char** out) {
-  return request_object(done, object, out, form_of(syncer), [&] {
+  return request_object(done, object, out, form_of(syncer), [&](const auto& deliver) {
     Options given(options);
     SubscribeOptions chosen;
     given.read("only", chosen.only.paths);
+    bool holds = false;
+    given.read("hold", holds);
     given.reject_others();
-    return held(syncer).subscribe(required(url, "url"), chosen);
+    holds ? deliver(held(syncer).hold(required(url, "url"), chosen))
+          : deliver(held(syncer).subscribe(required(url, "url"), chosen));
+  });
+}
+
+int syncline_change(syncline_syncer* syncer, const char* urls,
+                    int (*body)(void* context, const char* url, syncline_object* object),
+                    void* context, const syncline_callback* done, char** out) {
+  return guarded(out, [&]() -> std::optional<Value> {
+    const Receiver receiver(done);
+    required(body, "body");
+    const Value given = parsed(urls, "urls");
+    if (!given.is_array() || !std::ranges::all_of(given.items(), &Value::is_string))
+      throw_invalid("urls", "expected a JSON array of strings");
+    const auto call = std::make_shared<ChangeCall>();
+    const auto edit = [call, body, context, form = form_of(syncer)](const DataObject& object) {
+      const std::lock_guard lock(call->mutex);
+      if (call->is_abandoned) throw Error(Code::kTimeout, "the caller has stopped waiting");
+      Held handle{object, form};
+      if (const int result =
+              body(context, object.url().c_str(), reinterpret_cast<syncline_object*>(&handle)))
+        throw Error(Code::kConflict, "rolled_back",
+                    "the function of the change returned " + std::to_string(result));
+    };
+    auto pending = held(syncer).change_all(given.as<std::vector<std::string>>(), edit);
+    if (receiver) {
+      pending.then([receiver](const auto& failures) { receiver.send(failures_value(failures)); },
+                   [receiver](const Error& error) { receiver.fail(error); });
+      return std::nullopt;
+    }
+    // `context` may end with this call.
+    const Handle abandon([call] {
+      const std::lock_guard lock(call->mutex);
+      call->is_abandoned = true;
+    });
+    return failures_value(pending.get(kRequestTimeout));
   });
 }
 

@@ -1,6 +1,7 @@
 // The options of a list of objects, and what it shows.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -32,7 +33,7 @@ struct WatchListOptions {
   /// Whether `about` has `version` and `changed_ms`.
   bool versions = false;
   /// Whether the data file keeps a current copy of each entry. It implies `versions`, and a `limit`
-  /// of 1,000 then stands for 10,000.
+  /// of 1,000 then stands for all matches.
   bool keep = false;
 };
 
@@ -47,6 +48,17 @@ struct ListEntry {
   std::optional<Error> error{};
   /// The plain text around what a search has found.
   std::string excerpt{};
+};
+
+/// One step of a list's change. kRemoved deletes at `from`, kAdded inserts at `to`, and kChanged
+/// does both.
+struct EntryChange {
+  enum class Type { kAdded, kRemoved, kChanged };
+
+  Type type = Type::kChanged;
+  ListEntry entry{};
+  std::optional<std::size_t> from{};
+  std::optional<std::size_t> to{};
 };
 
 /// One state of a list.

@@ -35,6 +35,9 @@ class LiveList {
 
   /// Whether it follows the hub now. A list that has opened from the data file does not at first.
   bool confirmed() const;
+  /// Whether it shows all matches of its page: it is confirmed, or a kept list has every object
+  /// that it could match.
+  bool complete() const;
   /// With the option `keep`: the number of entries whose stored copy is current.
   std::size_t kept() const;
 
@@ -43,6 +46,9 @@ class LiveList {
   Pending<Unit> set_limit(std::uint64_t limit) const;
   /// Calls `observer`, as a callback of the syncer, after one of the above has changed.
   Handle observe(Callback<void(const std::vector<ListEntry>&)> observer) const;
+  /// Calls `observer` with the steps of each change of the entries, before those of observe().
+  /// Apply them in order. The first call, in a later turn, adds all entries.
+  Handle observe_diff(Callback<void(const std::vector<EntryChange>&)> observer) const;
   /// Stops following the hub. No observer is called afterwards.
   void close() const;
   /// Closes the list, and deletes it from the data file, with the copies that only it has kept.

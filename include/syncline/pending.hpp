@@ -33,6 +33,13 @@ struct PendingBase {
 
 template <typename T>
 struct PendingState : PendingBase {
+  T take() {
+    if constexpr (std::is_copy_constructible_v<T>)
+      return *value;
+    else
+      return std::move(*value);
+  }
+
   std::unique_ptr<T> value;
 };
 
@@ -57,7 +64,7 @@ void log_unhandled(const std::exception_ptr& error) noexcept;
 struct Unit {};
 
 /// The result of a request: a value or an Error. The request runs even if this is discarded. Copies
-/// share the result, and each may use any of the ways below to get it.
+/// share the result, and each may use any of the ways below to get it. A Hold goes to the first.
 ///
 /// Thread: any. Callbacks and coroutines continue on the syncer's thread, or inside poll() in poll
 /// mode, and never inside the call that registered them. There are two exceptions: the syncer's
@@ -144,7 +151,7 @@ class [[nodiscard]] Pending {
   }
   T await_resume() const {
     if (state_->error) throw Error(*state_->error);
-    return *state_->value;
+    return state_->take();
   }
 
  private:
@@ -158,7 +165,7 @@ class [[nodiscard]] Pending {
       } else if (state->error) {
         detail::log_unhandled(std::make_exception_ptr(*state->error));
       } else if constexpr (std::is_invocable_v<OnValue&, T>) {
-        (*call)(T(*state->value));
+        (*call)(state->take());
       } else {
         (*call)();
       }

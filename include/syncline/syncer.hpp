@@ -22,6 +22,7 @@
 #include "syncline/edit.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/hold.hpp"
 #include "syncline/live_list.hpp"
 #include "syncline/peer.hpp"
 #include "syncline/pending.hpp"
@@ -32,6 +33,7 @@
 namespace syncline {
 
 namespace detail {
+struct Holding;
 struct ListState;
 struct TokenRequestState;
 }  // namespace detail
@@ -359,10 +361,21 @@ class Syncer {
   /// one copy, and waits for their content unless the hub is out of reach. A whole copy in `data`
   /// stays whole until forget(). Also kMalformed.
   Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
+  /// As subscribe(), but it counts: the copy has the paths of all its holders, and ends once it is
+  /// neither held nor subscribed. So several screens can share an object.
+  Pending<Hold> hold(const std::string& url, const SubscribeOptions& options = SubscribeOptions());
+  /// Opens the object if it is closed, runs `function` on it as one transaction, and closes it
+  /// again. With `data` this works offline, and completes when the edit is saved. Errors: those of
+  /// subscribe() and save(); kUnavailable offline without a copy; what `function` throws.
+  Pending<Unit> change(const std::string& url, ChangeFunction function);
+  /// The same for many objects, in one turn and one write to `data`. The hub accepts or rejects
+  /// each edit separately. Returns the objects that have failed; the others are changed.
+  Pending<std::vector<ChangeFailure>> change_all(std::vector<std::string> urls,
+                                                 ChangeFunction function);
   /// Ends the program's object once the hub has its edits; a subscribe() or open() before then
   /// keeps it. Offline, a syncer without `data` gives up after a while with kTimeout, and the edits
   /// are lost. One with `data` does not wait then. The copy stays in that file, and its edits go
-  /// out later; forget() deletes it.
+  /// out later; forget() deletes it. An object that is held stays open until its last hold ends.
   Pending<Unit> unsubscribe(const std::string& url);
   /// With `keep`, it ends the program's object at once, and completes when that is saved. Its
   /// unsent edits still go out, and subscribe() gives a new object, also offline. Also kMalformed
@@ -512,7 +525,8 @@ class Syncer {
   /// current (docs/guides/lists.md). Errors: kMalformed; kUnavailable; kTooFast for too many lists.
   Pending<LiveList> watch_list(const std::string& glob,
                                const WatchListOptions& options = WatchListOptions());
-  /// The same, but it returns the page once.
+  /// The same, but it returns the page once. Offline, it answers only if a kept list has every
+  /// object that it could match, and otherwise waits for the hub.
   Pending<ListResult> read_list(const std::string& glob,
                                 const WatchListOptions& options = WatchListOptions());
   /// Deletes from `data` the list that has this glob and these options, with the copies that only
@@ -573,6 +587,7 @@ class Syncer {
 
  private:
   friend class PeerCommands;
+  friend struct detail::Holding;
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
   friend void close_syncer(Syncer& syncer);
   friend Handle follow_list(Syncer& syncer, const std::string& glob,

@@ -14,6 +14,8 @@ namespace syncline::bus {
 /// The member of WatchList::options with the BucketSums of the entries that the client has.
 inline constexpr const char* kHaveOption = "have";
 inline constexpr std::size_t kListBucketsMax = 256;
+/// The `op` of the Inspect request for one entry. Its arguments are the list's `only`.
+inline constexpr const char* kListEntryOp = "entry";
 
 /// Its first byte depends only on the URL, and selects the entry's bucket.
 using EntryHash = std::array<std::uint8_t, 8>;

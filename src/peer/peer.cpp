@@ -207,6 +207,16 @@ storage::Storage& Peer::storage() { return impl_->room_storage; }
 room::Replicator& Peer::replicator() { return impl_->ephemeral; }
 const ssb::KeyPair& Peer::keys() const { return impl_->context.keys; }
 Value Peer::status() const { return describe_peer(impl_->parts); }
+
+void Peer::visit_unsettled(FunctionRef<void(const std::string&, bool, std::uint64_t)> visit) const {
+  for (const auto& [id, object] : impl_->objects.all()) {
+    if (!has_status(*object)) continue;
+    const bool is_unsent = impl_->receipts.count_unsent(*object) > 0;
+    if (is_unsent || object->undone_edits() > 0)
+      visit(object->url(), is_unsent, object->undone_edits());
+  }
+}
+
 Objects& Peer::objects() { return impl_->objects; }
 const FileCatalog& Peer::files() const { return impl_->files; }
 Links& Peer::links() { return impl_->links; }

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "peer/context.hpp"
 #include "ssb/node.hpp"
 #include "transport/broadcast.hpp"
@@ -64,6 +65,10 @@ class Peer {
   const ssb::KeyPair& keys() const;
   /// The result of the command `status`.
   Value status() const;
+  /// Calls `visit` for each object that this status lists with unsent or rejected edits.
+  void visit_unsettled(
+      FunctionRef<void(const std::string& url, bool is_unsent, std::uint64_t undone_edits)> visit)
+      const;
 
   // For demonstrations, benchmarks and tests.
   Objects& objects();

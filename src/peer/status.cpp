@@ -75,6 +75,10 @@ Value describe_warnings(const Parts& peer) {
 
 }  // namespace
 
+bool has_status(const Object& object) {
+  return !object.membership().erased() && (!object.ready() || object.membership().created());
+}
+
 Value describe_peer(const Parts& peer) {
   const PublicKey& self = peer.context.self();
   Value::Array connections;
@@ -98,7 +102,7 @@ Value describe_peer(const Parts& peer) {
   Value::Array forks;
   for (const auto& [url, object] : by_url) {
     const Membership& membership = object->membership();
-    if (membership.erased() || (object->ready() && !membership.created())) continue;
+    if (!has_status(*object)) continue;
     objects.push_back(describe_object(*object, peer));
     for (const auto& [log, sequence] : membership.forks())
       forks.push_back(Value::object({{"url", url},

@@ -5,6 +5,8 @@
 
 namespace syncline::peer {
 
+/// Whether the status lists the object.
+bool has_status(const Object& object);
 Value describe_peer(const Parts& peer);
 
 }  // namespace syncline::peer

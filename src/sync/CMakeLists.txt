@@ -22,17 +22,24 @@ syncline_layer(sync SOURCES
   value_updates.cpp
   write_rights.cpp
   copies/copies.cpp
+  copies/holds.cpp
   copies/opening.cpp
   files/transfer_window.cpp
   files/transfers.cpp
+  lists/copy_rows.cpp
+  lists/earlier_lists.cpp
+  lists/fetcher.cpp
+  lists/hub_list.cpp
   lists/hub_page.cpp
   lists/list_keeper.cpp
   lists/list_messages.cpp
-  lists/list_overlay.cpp
-  lists/local_copies.cpp
-  lists/local_list.cpp
-  lists/projection.cpp
-  lists/stored_lists.cpp
+  lists/list_selector.cpp
+  lists/list_sources.cpp
+  lists/list_view.cpp
+  lists/paths.cpp
+  lists/row.cpp
+  lists/rows.cpp
+  lists/stored_rows.cpp
   lists/watched_list.cpp
   lists/watched_lists.cpp
   offline/attachments.cpp

@@ -20,6 +20,10 @@ void Flushes::add(const Copies& copies, Done<void> done) {
   for (const auto& replica : copies.replicas())
     if (awaited(*replica, replica->edits().made()))
       flush.targets.emplace_back(replica, replica->edits().made());
+  add(std::move(flush));
+}
+
+void Flushes::add(Flush flush) {
   flushes_.push_back(std::move(flush));
   finish_later();
 }

@@ -48,6 +48,8 @@ class Flushes {
   void add_save(const Copies& copies, Done<void> done);
   /// Fails the saves that wait for `url`, in a later turn.
   void on_storage_error(const std::string& url);
+  /// Waits for as long as it takes.
+  void add(Flush flush);
   /// Waits for one replica. Fails with kTimeout if that makes no progress.
   void add_with_timeout(Flush flush);
   /// May call back before it returns.

@@ -32,6 +32,11 @@ Done<void> HubCalls::once_in_force(const std::string& url, Done<void> done) {
   };
 }
 
+bool HubCalls::is_copied(const std::string& typed) const {
+  const Result<std::string> url = copies_.canonical(typed);
+  return url.ok() && copies_.has_copy(*url);
+}
+
 void HubCalls::invite(const std::string& url, const std::string& identity, Done<void> done) {
   request_of_shared(bus::Invite{.url = url, .identity = identity}, Repeat::kYes, std::move(done));
 }
@@ -130,10 +135,14 @@ void HubCalls::set_auto_compact(const std::string& url, bool enabled, Done<void>
 }
 
 void HubCalls::history(const std::string& url, std::string op, Value arguments, Done<Value> done) {
-  const Repeat repeat = op == "revert" ? Repeat::kNo : Repeat::kYes;
-  request_of_shared(
-      bus::History{.url = url, .op = std::move(op), .arguments = std::move(arguments)}, repeat,
-      std::move(done));
+  const bool writes = op == "revert";
+  const auto on_answer = [this, url, writes, done = std::move(done)](Result<Value> answer) {
+    if (!writes || !answer.ok() || !is_copied(url)) return done(std::move(answer));
+    copies_.refresh(url, [done, answer](const Result<void>&) { done(answer); });
+  };
+  request_of_shared<Value>(
+      bus::History{.url = url, .op = std::move(op), .arguments = std::move(arguments)},
+      writes ? Repeat::kNo : Repeat::kYes, on_answer);
 }
 
 void HubCalls::read(const std::string& url, bus::Place place, Done<Value> done) {
@@ -178,10 +187,13 @@ void HubCalls::edit(const std::string& url, bus::Place place, std::vector<bus::E
                     done = std::move(done)](Result<Answer> answer) {
     if (!answer.ok()) return done(answer.error());
     Result<bus::Edited> edited = bus::read_edit_reply(std::move(answer->body), count);
-    if (!edited.ok() || edited->seq == 0 || repeat == Repeat::kYes || !copies_.find(url))
-      return done(std::move(edited));
-    // The edit is stored even if the copy cannot catch up.
-    copies_.catch_up(url, [done, edited](const Result<void>&) { done(edited); }, edited->seq);
+    if (!edited.ok() || !is_copied(url)) return done(std::move(edited));
+    const auto caught_up = [done, edited, repeat](const Result<void>& result) {
+      // An edit that writes is stored even if the copy cannot catch up.
+      const Result<void> shown = repeat == Repeat::kYes ? unless_final(result) : Result<void>();
+      shown.ok() ? done(edited) : done(shown.error());
+    };
+    copies_.refresh(url, caught_up, edited->seq > 0 ? std::optional(edited->seq) : std::nullopt);
   };
   session_.request_for_caller(bus::Edit{.url = url,
                                         .root = std::move(place.root),
@@ -197,7 +209,8 @@ void HubCalls::set_schema(bus::SetSchema request, Done<SetSchemaResult> done) {
     if (!answer.ok()) return done(answer.error());
     const Result<SetSchemaResult> result = bus::read_schema_reply(*answer);
     // The change is stored even if there is no copy, or it cannot catch up.
-    copies_.catch_up(url, [done, result](const Result<void>&) { done(result); });
+    const auto finish = [done, result](const Result<void>&) { done(result); };
+    copies_.find(url) ? copies_.catch_up(url, finish) : copies_.refresh(url, finish);
   };
   const Repeat repeat = request.dry_run ? Repeat::kYes : Repeat::kNever;
   request_of_shared<Value>(std::move(request), repeat, on_answer);

@@ -67,7 +67,7 @@ class HubCalls {
   void describe(const std::string& url, Done<Value> done);
   void list(const std::string& glob, const std::string& after, std::uint64_t limit,
             Done<std::vector<bus::Entry>> done);
-  /// A conditional edit that writes is answered once the local copy, if any, has it.
+  /// Is answered once the local copy, if any, has the state that the edit has met or left.
   /// Errors: the hub's; bus::unknown_outcome().
   void edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
             Done<bus::Edited> done);
@@ -82,6 +82,7 @@ class HubCalls {
   void request_of_shared(bus::Body body, Repeat repeat, Done<T> done);
   /// For a request that changes rules or owner: `done`, but not before the copy here knows of it.
   Done<void> once_in_force(const std::string& url, Done<void> done);
+  bool is_copied(const std::string& typed) const;
   /// Applies the options `strict_lists` and `typed_forms` to JSON operations.
   Result<void> prepare(std::vector<bus::EditOp>& ops) const;
 

@@ -12,6 +12,7 @@
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
 #include "bus/grants.hpp"
+#include "bus/stamp.hpp"
 #include "bus/tuning.hpp"
 #include "sync/token_subject.hpp"
 #include "sync/tuning.hpp"
@@ -166,7 +167,8 @@ void Link::greet(const std::string& token) {
       .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
                    std::string(bus::kPartial), std::string(bus::kWarnings),
                    std::string(bus::kReadPaths), std::string(bus::kLostGrants),
-                   bus::app_version_feature(options_.app_version), bus::release_feature()}};
+                   std::string(bus::kStamps), bus::app_version_feature(options_.app_version),
+                   bus::release_feature()}};
   connection_->send(share(bus::encode(std::move(hello))));
 }
 
@@ -233,6 +235,7 @@ void Link::greeted(bus::Body body) {
   state_ = State::kUp;
   was_up_ = tried_ = true;
   session_ = welcome->session;
+  has_stamps_ = std::ranges::count(welcome->features, bus::kStamps) > 0;
   if (welcome->limits.find("grants") != nullptr) grants_ = access::read_grants(welcome->limits);
   bytes_max_ = limit_of(*welcome, "message_bytes", kNoLimit);
   upload_bytes_max_ = limit_of(*welcome, "upload_bytes", 0);

@@ -72,11 +72,15 @@ class Link final : public transport::ConnectionEvents {
   /// live connection as it is, but one that stays silent for tuning::kProbeSeconds is replaced.
   /// REQUIRES: it is started, and has not ended for good.
   void reconnect(Reconnects::Done done);
+  /// Pings the host, and replaces a connection that stays silent in that way. REQUIRES: up().
+  void probe();
 
   bool up() const { return state_ == State::kUp; }
   bool connecting() const {
     return !up() && state_ != State::kStopped && state_ != State::kWaiting;
   }
+  /// Whether the last host gives the entries of lists their stamps.
+  bool has_stamps() const { return has_stamps_; }
   const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
   bool tried() const { return tried_; }
@@ -113,7 +117,6 @@ class Link final : public transport::ConnectionEvents {
   void ping();
   void count(std::size_t bytes);
   void watch();
-  void probe();
   void await_sign_of_life(Duration left_by, int seconds_left);
   void down(const Error& why, bool final = false);
   Duration next_delay();
@@ -149,6 +152,7 @@ class Link final : public transport::ConnectionEvents {
   Duration left_by_{0};
   /// Of a frame that is not whole yet.
   Bytes arriving_;
+  bool has_stamps_ = true;
   bool was_up_ = false;
   bool tried_ = false;
   Handle attempt_;

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "base/function_ref.hpp"
 #include "bus/file_proof.hpp"
@@ -33,6 +34,16 @@ struct SyncerHooks {
   std::function<void(const std::string& warning)> on_warning;
 };
 
+/// What a peer has of an object that other peers lack.
+struct HostWork {
+  std::string url;
+  bool is_unsent = false;
+  /// The number of edits that a demotion or a kick has undone.
+  std::uint64_t undone_edits = 0;
+};
+/// The ID of the rejected edit that stands for those.
+inline constexpr std::uint64_t kUndoneEditsId = 1;
+
 struct Options {
   LinkOptions link;
   /// False: requests fail with the first attempt to connect that fails (commands); true: they
@@ -58,8 +69,8 @@ struct Options {
   /// Whether the settled copies in `storage` start closed.
   bool load_on_demand = false;
   StorageHooks storage_hooks = {};
-  /// Whether the host is in this process. Lists then show only its state.
-  bool has_own_host = false;
+  /// For a host that is a peer: returns the objects whose work it has not settled with others.
+  std::function<std::vector<HostWork>()> host_work = nullptr;
   /// Null: files cannot be attached.
   bus::Sha256 sha256 = nullptr;
 

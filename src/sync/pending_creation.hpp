@@ -37,6 +37,8 @@ class PendingCreation {
   const SharedBytes& first() const { return first_; }
   /// Whether any object at the URL will do, as for Copies::open().
   bool merges() const { return creation_.merges(); }
+  bool must_exist() const { return creation_.must_exist(); }
+  std::int64_t time_ms() const { return creation_.time_ms(); }
   /// Whether it is of an open() that must not merge into a room that is open to all.
   bool restricts() const { return merges() && bus::restricts(creation_.access); }
   /// Lets the later edits go to an object with another initial state. This is not stored.

@@ -23,6 +23,14 @@ std::vector<RejectedEdit> RejectedWork::list() const {
       all.push_back({.url = replica->url(), .id = 0, .why = *replica->resolver().undecided()});
   std::ranges::move(context_.rejected_entries().list(context_.identity()), std::back_inserter(all));
   std::ranges::move(requests_.rejected(), std::back_inserter(all));
+  if (const auto& host_work = context_.options().host_work)
+    for (const HostWork& work : host_work())
+      if (work.undone_edits > 0)
+        all.push_back({.url = work.url,
+                       .id = kUndoneEditsId,
+                       .why = {Code::kDenied, "undone",
+                               "a demotion or a kick has undone " +
+                                   changes_text(work.undone_edits) + " of " + work.url}});
   return all;
 }
 

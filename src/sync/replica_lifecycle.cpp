@@ -151,7 +151,8 @@ void Replica::send_create() {
   retry_.reset();
   ++attempt_;
   const bool lacks = creation_.was_sent();
-  bus::Create request = creation_.send(url_, schema_.get());
+  bus::Body request = creation_.must_exist() ? bus::Body(bus::Describe{.url = url_})
+                                             : creation_.send(url_, schema_.get());
   edits_.store({});
   context_->request(std::move(request), Repeat::kNo,
                     [weak = weak_from_this(), attempt = attempt_, lacks](Result<Answer> answer) {
@@ -164,6 +165,8 @@ void Replica::send_create() {
 void Replica::create_answered(Result<Answer> answer, bool lacks) {
   if (phase_ != Phase::kSubscribing) return;  // The connection broke; on_up() asks again.
   phase_ = Phase::kDown;
+  if (answer.ok() && creation_.must_exist())
+    answer = Error(Code::kConflict, "exists", url_ + " exists already");
   const bus::Created* confirmed = answer.ok() ? std::get_if<bus::Created>(&answer->body) : nullptr;
   if (confirmed != nullptr) {
     created(*confirmed, lacks);
@@ -190,6 +193,8 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
   if (context_->on_not_created(*this, why)) return forget(why);
   if (why.reason() == bus::kUpgradeRequired) return end(why);
   if (why.reason() == "exists") return meet_existing(why);
+  if (creation_.must_exist())
+    return end(why.code() == Code::kNotFound ? Error(why.code(), why.message()) : why);
   hold(why);
   context_->on_rejected(*this, why);
 }
@@ -542,7 +547,8 @@ void Replica::end(const Error& why) {
     return context_->on_ended(*this);
   }
   Queue unsent = edits_.outbox().edits();
-  if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
+  if (creation_.is_open() && !(creation_.must_exist() && unsent.empty()))
+    unsent.push_front({.update = creation_.first()});
   const EditSelection all(unsent, [](const Outbox::Entry&) { return true; });
   Changes changes;
   if (!unsent.empty())

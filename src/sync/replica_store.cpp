@@ -81,6 +81,7 @@ void read_owner(storage::Storage& storage,
 }
 
 ReplicaStore::~ReplicaStore() {
+  if (is_open_) create_index_if_wanted();
   if (!index_->is_stored()) return;
   for (const auto& [url, journal] : journals_) index(*journal);
   index_->write();
@@ -113,17 +114,25 @@ void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Re
 void ReplicaStore::read_index(const std::shared_ptr<Opening>& opening) {
   index_->read([this, opening](const Result<void>& read) {
     if (!read.ok()) return opening->done(read);
-    opening->is_indexed = is_on_demand_ && index_->is_stored();
+    opening->is_indexed = may_rest_ && index_->is_stored();
     if (!opening->is_indexed) return list_next(opening);
-    load_next(opening, index_->urls(CopyIndex::State::kActive));
+    std::vector<std::string> urls = index_->urls(CopyIndex::State::kActive);
+    for (std::string& url : index_->urls(CopyIndex::State::kResting))
+      if (!may_rest_(url)) urls.push_back(std::move(url));
+    load_next(opening, std::move(urls));
   });
 }
 
 void ReplicaStore::finish(const Opening& opening) {
-  // The URL of a damaged object may be unknown, and each start must report it.
-  if (is_on_demand_ && !index_->is_stored() && damaged_.empty()) index_->create();
+  is_open_ = true;
+  create_index_if_wanted();
   index_->write();
   opening.done({});
+}
+
+void ReplicaStore::create_index_if_wanted() {
+  // The URL of a damaged object may be unknown, and each start must report it.
+  if (may_rest_ && !index_->is_stored() && damaged_.empty()) index_->create();
 }
 
 void ReplicaStore::note_subject(const std::string& subject) {
@@ -272,6 +281,22 @@ void ReplicaStore::saved(std::function<void(Result<void>)> done) {
       if (!saved.ok()) *failure = saved.error();
     });
   }
+}
+
+void ReplicaStore::saved(const std::string& url, std::function<void(Result<void>)> done) {
+  // In a turn of its own, since the callback may write to the journal that reports a failure.
+  std::function<void(Result<void>)> report =
+      scope_.bind([this, done = std::move(done)](const Result<void>& result) {
+        ports_.executor.post(scope_.bind([done, result] { done(result); }));
+      });
+  const auto found = journals_.find(url);
+  found != journals_.end() && !found->second->is_saved() ? found->second->saved(std::move(report))
+                                                         : report({});
+}
+
+std::uint64_t ReplicaStore::seq_of(const std::string& url) const {
+  const auto found = journals_.find(url);
+  return found == journals_.end() ? 0 : found->second->seq();
 }
 
 }  // namespace syncline::sync

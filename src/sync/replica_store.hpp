@@ -43,7 +43,9 @@ class ReplicaStore {
   explicit ReplicaStore(const JournalPorts& ports, bool is_on_demand = false)
       : index_(std::make_shared<CopyIndex>(ports.storage)),
         ports_{ports.executor, ports.clock, *index_, ports.hooks},
-        is_on_demand_(is_on_demand) {}
+        is_on_demand_(is_on_demand) {
+    if (is_on_demand) may_rest_ = [](const std::string&) { return true; };
+  }
   /// Updates the index.
   ~ReplicaStore();
 
@@ -55,6 +57,11 @@ class ReplicaStore {
   /// null, or runs before the first visit, once the file is known to be that identity's.
   void open(std::string identity, Visit visit, std::function<void(Result<void>)> done,
             Prepare prepare = nullptr);
+
+  /// Gives the file an index in any case, and lets open() skip the resting copies that `may_rest`.
+  void use_index(std::function<bool(const std::string& url)> may_rest) {
+    if (!may_rest_) may_rest_ = std::move(may_rest);
+  }
 
   /// Whether a copy of the object is stored, and the sorted URLs of all such objects.
   bool has_copy(const std::string& url) const;
@@ -78,6 +85,10 @@ class ReplicaStore {
   /// Calls `done` once everything written so far, for any object, would survive power loss; or with
   /// the error that keeps it from being stored now.
   void saved(std::function<void(Result<void>)> done);
+  /// The same for one object.
+  void saved(const std::string& url, std::function<void(Result<void>)> done);
+  /// Returns Journal::seq(), or 0 if the object has not been read.
+  std::uint64_t seq_of(const std::string& url) const;
 
  private:
   struct Opening {
@@ -92,6 +103,7 @@ class ReplicaStore {
   void list_next(std::shared_ptr<Opening> opening);
   void load_next(std::shared_ptr<Opening> opening, std::vector<std::string> urls);
   void finish(const Opening& opening);
+  void create_index_if_wanted();
   /// Gives a loaded object its journal, or notes its damage.
   Result<Kept> adopt(const std::string& url, Result<std::optional<storage::Stored>> stored,
                      bool skips_settled);
@@ -101,6 +113,9 @@ class ReplicaStore {
   const std::shared_ptr<CopyIndex> index_;
   const JournalPorts ports_;
   const bool is_on_demand_;
+  /// Null unless the file is to have an index.
+  std::function<bool(const std::string& url)> may_rest_;
+  bool is_open_ = false;
   /// That of the last loaded object with one.
   std::shared_ptr<const Value> schema_;
   /// As it is stored.

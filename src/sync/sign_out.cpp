@@ -111,7 +111,7 @@ Losses SignOut::take_losses() {
 std::vector<std::string> SignOut::closed_copies_in_use() const {
   std::vector<std::string> urls = copies_.closed_urls();
   std::erase_if(urls, [this](const std::string& url) {
-    return local_.copies().note(url).is_cache || local_.requests().has_deletion(url);
+    return local_.rows().is_cache(url) || local_.requests().has_deletion(url);
   });
   return urls;
 }

@@ -7,8 +7,14 @@
 namespace syncline::sync {
 
 SyncStatus StatusWatch::current() const {
-  const std::set<std::string> requested = requests_.unsent_urls();
-  SyncStatus status{requested.size(), rejected_.size() + requests_.rejected().size()};
+  std::set<std::string> requested = requests_.unsent_urls();
+  SyncStatus status{.rejected = rejected_.size() + requests_.rejected().size()};
+  if (options_.host_work)
+    for (HostWork& work : options_.host_work()) {
+      if (work.undone_edits > 0) ++status.rejected;
+      if (work.is_unsent) requested.insert(std::move(work.url));
+    }
+  status.unsent = requested.size();
   for (const auto& replica : copies_.replicas()) {
     const std::string& url = replica->url();
     // A held copy and its files wait for a decision, and not for the hub.
@@ -45,6 +51,7 @@ void StatusWatch::report() {
     pause_.reset();
     if (is_due_) post();
   });
+  if (options_.host_work) next_look_ = executor_.after(tuning::kHostWorkPause, [this] { touch(); });
   const SyncStatus status = reported_ = current();
   // The listener may replace itself.
   const auto listener = listener_;

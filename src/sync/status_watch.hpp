@@ -16,9 +16,13 @@ namespace syncline::sync {
 class StatusWatch {
  public:
   /// All must outlive it.
-  StatusWatch(Executor& executor, const Copies& copies, const RejectedEntries& rejected,
-              const StoredRequests& requests)
-      : executor_(executor), copies_(copies), rejected_(rejected), requests_(requests) {}
+  StatusWatch(Executor& executor, const Options& options, const Copies& copies,
+              const RejectedEntries& rejected, const StoredRequests& requests)
+      : executor_(executor),
+        options_(options),
+        copies_(copies),
+        rejected_(rejected),
+        requests_(requests) {}
 
   SyncStatus current() const;
   /// Calls `listener` in a later turn, and then whenever the status may have changed. It replaces
@@ -34,6 +38,7 @@ class StatusWatch {
   void report();
 
   Executor& executor_;
+  const Options& options_;
   const Copies& copies_;
   const RejectedEntries& rejected_;
   const StoredRequests& requests_;
@@ -42,6 +47,7 @@ class StatusWatch {
   bool is_due_ = false;
   bool is_posted_ = false;
   Handle pause_;
+  Handle next_look_;
   CallbackScope scope_;
 };
 

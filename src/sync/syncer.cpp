@@ -90,8 +90,9 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
               .options = options_,
               .status = status_},
              transfers_),
-      status_(executor, copies_, rejected_entries_, local_.requests()),
+      status_(executor, options_, copies_, rejected_entries_, local_.requests()),
       lists_(executor, local_),
+      holds_(session_, copies_),
       calls_(*this, session_, copies_),
       rejected_work_(*this, session_, copies_, local_.requests(), status_),
       sign_out_(clock, session_, copies_, local_, rejected_work_) {
@@ -164,9 +165,8 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   if (store_) store_->note_subject(session_.link().subject());
   if (options_.hooks.on_connection) options_.hooks.on_connection(nullptr);
   session_.requests().on_up();
-  // Subscribing runs no callback, so the replicas stay as they are.
-  for (const auto& replica : copies_.replicas()) replica->on_up();
-  lists_.on_up();
+  copies_.on_up();
+  lists_.sources().on_up();
   local_.requests().on_up();
   session_.end_attempt_waits();
   flushes_.finish_later();
@@ -181,7 +181,7 @@ void Syncer::on_down(const Error& why, bool final) {
   flushes_.on_down();
   copies_.on_down();
   if (options_.hooks.on_connection) options_.hooks.on_connection(&why);
-  lists_.on_down(why);
+  lists_.sources().on_down(why);
   const bool is_hopeless = session_.hopeless() != nullptr;
   const bool waits = !is_hopeless && options_.wait_for_host;
   transfers_.fail_all(waits ? offline_for_files(why) : why);
@@ -211,7 +211,7 @@ void Syncer::on_body(bus::Body body) {
     if (options_.hooks.on_declined) options_.hooks.on_declined(*declined);
     return;
   }
-  if (lists_.receive(body)) return;
+  if (lists_.sources().receive(body)) return;
   if (is_storage_error(body)) flushes_.on_storage_error(url_of(body));
   const bus::RequestId id = bus::request_of(body);
   if (const auto* notice = std::get_if<bus::Refused>(&body);
@@ -263,13 +263,13 @@ void Syncer::to_replica(const bus::Body& body) {
     return found == channels_.end() ? nullptr : found->second.lock();
   };
   const auto hand = [&](const auto& message, auto handler) {
-    if (const auto replica = find(message.channel)) ((*replica).*handler)(message);
+    const auto replica = find(message.channel);
+    if (!replica) return;
+    local_.copy_rows().touch(replica->url());
+    ((*replica).*handler)(message);
   };
   if (const auto* updated = std::get_if<bus::Updated>(&body)) {
-    if (const auto replica = find(updated->channel)) {
-      local_.copies().touch(replica->url(), LocalCopies::Change::kRemote);
-      replica->on_updated(*updated);
-    }
+    hand(*updated, &Replica::on_updated);
   } else if (const auto* ack = std::get_if<bus::Ack>(&body)) {
     hand(*ack, &Replica::on_ack);
     // An undo may have waited for this answer.
@@ -285,7 +285,7 @@ void Syncer::to_replica(const bus::Body& body) {
   } else if (const auto* unsubscribed = std::get_if<bus::Unsubscribed>(&body)) {
     hand(*unsubscribed, &Replica::on_unsubscribed);
   } else if (const auto* deleted = std::get_if<bus::Deleted>(&body)) {
-    if (const auto replica = find(deleted->channel)) replica->end(deleted_error(replica->url()));
+    if (const auto replica = find(deleted->channel)) copies_.on_deleted(*replica);
   } else {
     talks_.deliver(url_of(body), body, session_.link().host_clock());
   }
@@ -358,23 +358,26 @@ void Syncer::on_open(Replica& replica, bus::Channel channel) {
   held_back_.erase(replica.url());  // It sends by itself once it is ready.
   channels_[channel] = replica.weak_from_this();
   talks_.follow(replica.url(), channel);
-  local_.copies().touch(replica.url(), LocalCopies::Change::kRemote);
+  local_.copy_rows().touch(replica.url());
 }
 
 void Syncer::on_close(bus::Channel channel) {
   const auto node = channels_.extract(channel);
   if (node.empty()) return;
-  if (const auto replica = node.mapped().lock()) talks_.follow(replica->url(), 0);
+  const auto replica = node.mapped().lock();
+  if (!replica) return;
+  talks_.follow(replica->url(), 0);
+  local_.copy_rows().touch(replica->url());
 }
 
 void Syncer::on_queued(Replica& replica) {
   status_.note_write();
-  local_.copies().touch(replica.url(), LocalCopies::Change::kLocal);
+  local_.copy_rows().on_edited(replica.url());
 }
 
 void Syncer::on_settled(Replica& replica) {
   local_.requests().on_settled(replica);
-  local_.copies().touch(replica.url());
+  local_.copy_rows().touch(replica.url());
   copies_.on_settled(replica);
   status_.touch();
 }
@@ -392,8 +395,8 @@ void Syncer::on_renamed(Replica& replica, const std::string& from) {
   copies_.on_renamed(replica, from);
   talks_.rename(from, replica.url());
   local_.requests().on_renamed(from, replica.url());
-  local_.copies().forget(from);
-  local_.copies().touch(replica.url(), LocalCopies::Change::kLocal);
+  local_.copy_rows().touch(from);
+  local_.copy_rows().on_created(replica.url());
 }
 
 void Syncer::on_ended(Replica& replica) {

@@ -13,7 +13,7 @@
 #include <unordered_map>
 
 #include "storage/memory.hpp"
-#include "sync/copies/copies.hpp"
+#include "sync/copies/holds.hpp"
 #include "sync/files/transfers.hpp"
 #include "sync/hub_calls.hpp"
 #include "sync/lists/watched_lists.hpp"
@@ -48,6 +48,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
 
   Session& session() { return session_; }
   Copies& copies() { return copies_; }
+  Holds& holds() { return holds_; }
   HubCalls& calls() { return calls_; }
   RejectedWork& rejected_work() { return rejected_work_; }
   SignOut& sign_out() { return sign_out_; }
@@ -142,6 +143,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   LocalWork local_;
   StatusWatch status_;
   WatchedLists lists_;
+  Holds holds_;
   HubCalls calls_;
   RejectedWork rejected_work_;
   SignOut sign_out_;

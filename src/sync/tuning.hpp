@@ -47,6 +47,8 @@ inline constexpr Duration kRetryMost = seconds(10);
 inline constexpr Duration kCachedDenial = milliseconds(3500);
 /// Between two counts for the listeners of the sync status, since each visits all replicas.
 inline constexpr Duration kStatusPause = milliseconds(50);
+/// The same on a peer, whose receipts arrive without a message to the syncer.
+inline constexpr Duration kHostWorkPause = milliseconds(500);
 
 /// A connection that was silent for this long is asked (ping), and asked again after as much.
 /// WebSockets have pings of their own; this one also crosses transports that have none, and finds a
@@ -136,12 +138,18 @@ inline constexpr Duration kListGrace = std::chrono::seconds(2);
 inline constexpr std::size_t kStoredListsMax = 32;
 /// The copies that a list fetches, or reads from the data file, at a time.
 inline constexpr std::size_t kCopiesAtOnce = 64;
-/// Between two fetches of one object for a kept list.
-inline constexpr Duration kKeepPause = std::chrono::seconds(10);
-/// How far the times in a copy's stored note may be behind. It is less than kListGrace.
-inline constexpr std::int64_t kNoteSlackMs = 1000;
-/// After this long, the note of a deleted object is dropped.
-inline constexpr std::int64_t kGoneNoteMs = std::int64_t{30} * 24 * 3600 * 1000;
+/// A copy that lists fetch twice within this time stays subscribed until it was quiet for as long.
+/// A fetch that has failed is repeated after it.
+inline constexpr Duration kQuietCopy = std::chrono::seconds(10);
+/// The most copies that stay subscribed in that way. The others are fetched at each change.
+inline constexpr std::size_t kLingeringMax = 64;
+/// The most data that a row has whole. Past it: the row has only the paths that lists have named.
+inline constexpr std::size_t kRowBytesMax = std::size_t{16} << 10;
+/// The page behind a full one begins after this many of its entries, so that both overlap while
+/// objects are added.
+inline constexpr std::size_t kPageStep = 9000;
+/// A list that waits for its first page tests the connection at this interval.
+inline constexpr Duration kListProbe = milliseconds(500);
 /// A table's log is replaced when it is twice the size of its rows, plus this. Each of its records
 /// counts as the second number more.
 inline constexpr std::size_t kTableSlackBytes = std::size_t{16} << 10;

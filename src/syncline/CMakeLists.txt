@@ -3,6 +3,7 @@ syncline_layer(syncline SOURCES
   client.cpp
   conditional_writes.cpp
   file_user.cpp
+  holding.cpp
   hub_route.cpp
   late_shutdown.cpp
   live_list.cpp

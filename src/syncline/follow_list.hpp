@@ -11,10 +11,13 @@ namespace syncline {
 
 /// As LiveList has them.
 struct detail::ListState {
-  ListResult result;
-  std::optional<Error> error;
+  const ListResult& result;
+  const std::optional<Error>& error;
   bool confirmed = false;
+  bool complete = false;
   std::size_t kept = 0;
+  /// Returns the steps since the last state.
+  std::function<std::vector<EntryChange>()> steps;
 };
 
 /// Calls `observer`, as a callback of the syncer, with each state of the list, until the handle

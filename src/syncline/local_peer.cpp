@@ -107,6 +107,14 @@ class SodiumPeer final : public LocalPeer {
     wait_for<Unit>(runtime_, [&](auto done) { core_.start(host.rooms(), unit(std::move(done))); });
   }
 
+  std::vector<sync::HostWork> unsettled_work() override {
+    std::vector<sync::HostWork> all;
+    core_.visit_unsettled([&](const std::string& url, bool is_unsent, std::uint64_t undone_edits) {
+      all.push_back({url, is_unsent, undone_edits});
+    });
+    return all;
+  }
+
   void with_core(const std::function<void(peer::Peer&)>& use) override {
     const Executor::Guard guard = runtime_.enter();
     use(core_);

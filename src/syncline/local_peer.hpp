@@ -5,8 +5,10 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "host/host.hpp"
+#include "sync/options.hpp"
 #include "syncline/peer.hpp"
 #include "syncline/runtime.hpp"
 #include "transport/tunnel_network.hpp"
@@ -28,6 +30,8 @@ class LocalPeer {
   /// Reads the store and goes online. Blocks; throws Error. REQUIRES: called outside the executor,
   /// before the host has clients.
   virtual void start(host::Host& host) = 0;
+  /// As sync::Options::host_work. Under the executor.
+  virtual std::vector<sync::HostWork> unsettled_work() = 0;
   /// Calls `use` under the executor. For demonstrations and benchmarks.
   virtual void with_core(const std::function<void(peer::Peer&)>& use) = 0;
 };

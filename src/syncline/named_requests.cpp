@@ -1,6 +1,7 @@
 #include "syncline/named_requests.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 #include "bus/edit_operations.hpp"
@@ -21,6 +22,17 @@ Value result_of(std::chrono::system_clock::time_point time) {
 }
 Value result_of(const CompactResult& sizes) {
   return {{"bytes_before", sizes.bytes_before}, {"bytes_after", sizes.bytes_after}};
+}
+Value result_of(const ListEntry& entry) {
+  // An initializer list would copy each value once more.
+  Value::Object members;
+  members.reserve(5);
+  members.emplace_back("url", entry.url);
+  members.emplace_back("about", entry.about);
+  members.emplace_back("value", entry.value);
+  members.emplace_back("error", entry.error ? notices::to_value(*entry.error) : Value());
+  members.emplace_back("excerpt", entry.excerpt);
+  return members;
 }
 Value result_of(const ListResult& list) { return list_value(list); }
 Value result_of(const EditResult& edit) {
@@ -436,12 +448,22 @@ WatchListOptions list_options(const Arguments& given) {
 
 Value entries_value(const std::vector<ListEntry>& entries) {
   Value::Array all;
-  for (const ListEntry& entry : entries)
-    all.push_back({{"url", entry.url},
-                   {"about", entry.about},
-                   {"value", entry.value},
-                   {"error", entry.error ? notices::to_value(*entry.error) : Value()},
-                   {"excerpt", entry.excerpt}});
+  all.reserve(entries.size());
+  for (const ListEntry& entry : entries) all.push_back(result_of(entry));
+  return all;
+}
+
+Value steps_value(const std::vector<EntryChange>& steps) {
+  constexpr std::array kTypes{"added", "removed", "changed"};
+  Value::Array all;
+  all.reserve(steps.size());
+  for (const auto& [type, entry, from, to] : steps) {
+    Value::Object step{{"type", kTypes.at(static_cast<std::size_t>(type))},
+                       {"from", from ? Value(*from) : Value()},
+                       {"to", to ? Value(*to) : Value()}};
+    step.emplace_back("entry", result_of(entry));
+    all.emplace_back(std::move(step));
+  }
   return all;
 }
 

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "syncline/syncer.hpp"
+#include "syncline/holding.hpp"
 
 namespace syncline::named {
 
@@ -48,7 +48,7 @@ struct Call {
 
 /// A running request of any type. Thread: as Pending.
 struct Running {
-  using Outcome = std::variant<Value, Unit, DataObject, LiveList>;
+  using Outcome = std::variant<Value, Unit, DataObject, LiveList, std::vector<HeldObject>>;
 
   /// `convert` makes the outcome from the result.
   template <typename T, typename Convert>
@@ -86,6 +86,8 @@ std::vector<ObjectMembers::Member> members_from(const Value& roles);
 WatchListOptions list_options(const Arguments& given);
 /// Returns [{"url", "about", "value", "error", "excerpt"}].
 Value entries_value(const std::vector<ListEntry>& entries);
+/// Returns [{"type", "entry", "from", "to"}].
+Value steps_value(const std::vector<EntryChange>& steps);
 /// Returns {"entries", "more", "total"}.
 Value list_value(const ListResult& list);
 

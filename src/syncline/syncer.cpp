@@ -22,6 +22,7 @@
 #include "syncline/edition.hpp"
 #include "syncline/encryption/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
+#include "syncline/peer_commands.hpp"
 #include "syncline/secret_file.hpp"
 #include "syncline/syncer_impl.hpp"
 #include "syncline/token_source.hpp"
@@ -261,7 +262,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
                     .merge_when_slow = options.merge_when_slow,
                     .load_on_demand = options.load_on_demand,
                     .storage_hooks = storage_hooks_,
-                    .has_own_host = host != nullptr,
+                    .host_work = peer ? [this] { return peer->unsettled_work(); }
+                                      : decltype(sync::Options::host_work)(),
                     .sha256 = adapters::sha256});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   updater->has_hub = !host;
@@ -621,12 +623,16 @@ std::vector<RejectedEdit> Syncer::rejected() const {
 }
 
 Pending<Unit> Syncer::resume(const RejectedEdit& edit) {
+  if (impl_->peer && edit.id == sync::kUndoneEditsId)
+    return PeerCommands(*this).resume_rejected(edit.url);
   return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->rejected_work().resume(edit.url, edit.id, unit(std::move(done)));
   });
 }
 
 Pending<Unit> Syncer::discard(const RejectedEdit& edit) {
+  if (impl_->peer && edit.id == sync::kUndoneEditsId)
+    return PeerCommands(*this).discard_rejected(edit.url);
   return impl_->ask<Unit>([&](auto done) {
     impl_->has_deleted = true;
     impl_->syncer->rejected_work().discard(edit.url, edit.id, unit(std::move(done)));

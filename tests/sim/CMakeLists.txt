@@ -3,7 +3,7 @@
 syncline_test(sim_seeds LABEL sim SOURCES seeds_test.cpp)
 syncline_test(sim_offline LABEL sim
   SOURCES catch_up_test.cpp conflicts_test.cpp lifecycle_test.cpp offline_test.cpp refusals_test.cpp rules_test.cpp slow_reader_test.cpp
-          compaction_test.cpp recovery_test.cpp
+          compaction_test.cpp recovery_test.cpp device_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_cluster LABEL sim TIMEOUT none
   SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp ../unit/storage/storage_suite.hpp

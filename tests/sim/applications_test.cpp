@@ -42,10 +42,11 @@ class Studio : SimulatedHubs {
     for (std::size_t i = 0; i < users_.size(); ++i) {
       if (!users_[i].list) continue;
       EXPECT_FALSE(users_[i].list->error);
-      const Value live = shown(*users_[i].list);
+      const Value live = shown(users_[i].list->result);
       // A new query must not agree only because it shares a stale cache.
       hub(i % kHubs).hosts[0].live_lists()->cluster_changed();
-      EXPECT_EQ(live, shown(*watch(i))) << "user " << i;
+      const auto read = [&](auto done) { syncer(i).lists().read(kBoardGlob, options_of(i), done); };
+      EXPECT_EQ(live, shown(await<ListResult>(read).take_or_throw())) << "user " << i;
     }
     check_files();
   }
@@ -70,7 +71,7 @@ class Studio : SimulatedHubs {
     const auto earlier = watch(1);
     const auto list = watch(1);
     for (const std::size_t expected : {0U, 1U, 0U}) {
-      EXPECT_EQ(list->page->rows.size(), expected);
+      EXPECT_EQ(list->result.entries.size(), expected);
       world.run_for(std::chrono::minutes(4));
     }
   }
@@ -86,7 +87,7 @@ class Studio : SimulatedHubs {
     world.run_until([&] { return list->error.has_value(); }, std::chrono::minutes(1));
     network.heal();
     EXPECT_TRUE(await<void>([&](auto done) { list->set_limit(2, done); }).ok());
-    EXPECT_EQ(list->page->rows.size(), 2U);
+    EXPECT_EQ(list->result.entries.size(), 2U);
   }
 
   void watch_an_idle_object() {
@@ -104,7 +105,7 @@ class Studio : SimulatedHubs {
                            [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
     EXPECT_FALSE(list->error);
-    EXPECT_EQ(list->page->find(url)->value["title"], "Awake");
+    EXPECT_EQ(list->result.entries.at(0).value["title"], "Awake");
   }
 
   /// After each own edit, a list shows its user's copy, which is ahead of the hub's entry.
@@ -125,11 +126,11 @@ class Studio : SimulatedHubs {
       syncer(1).calls().edit(url, {}, {{.op = "set", .pointer = "/title", .value = count}},
                              [](const auto&) {});
       world.run_for(std::chrono::milliseconds(10));
-      counts.push_back(list->result().entries.at(0).value["title"].number());
+      counts.push_back(list->result.entries.at(0).value["title"].number());
     }
     EXPECT_TRUE(std::ranges::is_sorted(counts));
     world.run_for(std::chrono::minutes(1));
-    EXPECT_EQ(list->result().entries.at(0).value["title"], 2000);
+    EXPECT_EQ(list->result.entries.at(0).value["title"], 2000);
   }
 
  private:
@@ -192,9 +193,9 @@ class Studio : SimulatedHubs {
     });
   }
 
-  static Value shown(const sync::WatchedList& list) {
-    Value::Array all{list.result().more, list.result().total.value_or(0)};
-    for (const ListEntry& entry : list.result().entries)
+  static Value shown(const ListResult& list) {
+    Value::Array all{list.more, list.total.value_or(0)};
+    for (const ListEntry& entry : list.entries)
       all.push_back(Value::array({entry.url, entry.about, entry.value, entry.error.has_value()}));
     return all;
   }

@@ -3,7 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <deque>
+#include <iostream>
 #include <set>
 #include <string>
 #include <vector>
@@ -81,7 +83,7 @@ struct ClientProcess {
 class OfflineTest : public ::testing::Test {
  protected:
   explicit OfflineTest(std::uint64_t seed = 1)
-      : world_(seed),
+      : world_(seed, {.trace = std::getenv("SYNCLINE_SIM_SEED") != nullptr ? &std::cout : nullptr}),
         network_(world_.add<simulation::Network>(world_)),
         hub_(world_.add_node("hub")),
         hub_disk_(world_.add<simulation::Disk>(hub_)) {}

@@ -384,7 +384,7 @@ TEST_F(OfflineTest, WhoDeletedAnObjectCreatesAnotherAtOnce) {
   EXPECT_TRUE(until([&] { return at_hub() == Value::object({{"title", "Plan B"}}); }));
 }
 
-TEST_F(OfflineTest, WhatADeletedObjectLacksIsParkedAlsoWhereAnotherBeginsAtOnce) {
+TEST_F(OfflineTest, TheUsersDeletionTakesHerLastEditAlongAndSparesTheNextObject) {
   start_hub();
   Machine& alice = machine(kAlice);
   alice->create({{"title", "Plan"}});
@@ -398,7 +398,7 @@ TEST_F(OfflineTest, WhatADeletedObjectLacksIsParkedAlsoWhereAnotherBeginsAtOnce)
   ASSERT_TRUE(until([&] { return alice->board && alice->board->get().find("late") == nullptr; }));
   EXPECT_TRUE(until([&] { return at_hub() == Value::object({{"title", "Plan B"}}); }));
   world_.run_for(seconds(1));
-  EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"late"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>());
 }
 
 TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull) {

@@ -28,6 +28,11 @@ void bind_lists(nb::module_& module) {
              const Session::Entry entry(*list.session());
              return list->confirmed();
            })
+      .def("complete",
+           [](const List& list) {
+             const Session::Entry entry(*list.session());
+             return list->complete();
+           })
       .def("kept",
            [](const List& list) {
              const Session::Entry entry(*list.session());
@@ -39,14 +44,17 @@ void bind_lists(nb::module_& module) {
              const std::optional<Error> error = list->error();
              return to_python(error ? to_value(*error) : Value());
            })
+      // The receiver gets the steps of each change, and then None.
       .def("observe",
            [](const List& list, std::uint64_t receiver) -> Registration {
              Session& session = *list.session();
              const Session::Entry entry(session);
-             return {list.session(),
-                     list->observe([&session, receiver](const std::vector<ListEntry>& entries) {
-                       session.post({receiver, named::entries_value(entries)});
-                     })};
+             const auto both = std::make_shared<std::pair<Handle, Handle>>(
+                 list->observe_diff([&session, receiver](const std::vector<EntryChange>& steps) {
+                   session.post({receiver, named::steps_value(steps)});
+                 }),
+                 list->observe([&session, receiver](const auto&) { session.post({receiver}); }));
+             return {list.session(), Handle([both] { *both = {}; })};
            })
       .def("close", [](const List& list) {
         const Session::Entry entry(*list.session());

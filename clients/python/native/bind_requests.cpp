@@ -27,6 +27,33 @@ Running get(const named::Call& call) {
           }};
 }
 
+Running hold(const named::Call& call) {
+  SubscribeOptions options;
+  if (call.given.has("only")) options.only = call.given.texts("only");
+  return {call.syncer.hold(call.given.url(), options), [](Hold held) {
+            return std::vector{HeldObject{.hold = std::make_shared<Hold>(std::move(held))}};
+          }};
+}
+
+Running begin_change(const named::Call& call) {
+  std::vector<std::string> urls = call.given.texts("urls");
+  for (std::string& url : urls)
+    if (url.find("://") == std::string::npos)
+      if (const Result<std::string> room = bus::named_object(url); room.ok()) url = *room;
+  return {detail::Holding::begin(call.syncer, std::move(urls)), std::identity()};
+}
+
+/// Returns a tuple for each: its URL, and its error or else its object and what ends its hold.
+nb::object held_objects(const std::shared_ptr<Session>& session, std::vector<HeldObject>& all) {
+  nb::list tuples;
+  for (auto& [url, error, held] : all)
+    tuples.append(
+        error ? nb::make_tuple(to_python(url), to_python(to_value(*error)), nb::none(), nb::none())
+              : nb::make_tuple(to_python(url), nb::none(), view_of(session, held->object),
+                               Registration(session, std::move(held->handle))));
+  return tuples;
+}
+
 /// Starts one of the requests that only Python has.
 Running start_own(const std::string& name, const Arguments& given, const named::Call& call) {
   const std::identity as_it_is;
@@ -35,6 +62,9 @@ Running start_own(const std::string& name, const Arguments& given, const named::
     return {prepare_sign_out(call.syncer, given.duration("timeout")), as_it_is};
   if (name == "watch_list")
     return {call.syncer.watch_list(given.text("glob"), named::list_options(given)), as_it_is};
+  if (name == "hold") return hold(call);
+  if (name == "change") return begin_change(call);
+  if (name == "finish_change") return {detail::Holding::finish(call.syncer), as_it_is};
   if (name == "set_limit")
     return {
         nb::cast<const Guarded<LiveList>&>(given.object("list"))->set_limit(given.count("limit")),
@@ -78,6 +108,8 @@ nb::object result_of(const Request& request) {
     return view_of(request.session(), std::move(*object));
   if (auto* const list = std::get_if<LiveList>(&outcome))
     return nb::cast(Guarded<LiveList>(request.session(), std::move(*list)));
+  if (auto* const held = std::get_if<std::vector<HeldObject>>(&outcome))
+    return held_objects(request.session(), *held);
   const auto* const value = std::get_if<Value>(&outcome);
   return value != nullptr ? to_python(*value) : nb::none();
 }

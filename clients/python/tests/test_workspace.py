@@ -215,7 +215,7 @@ def test_a_stored_deletion_spares_a_newer_object_and_can_be_rejected(device, con
 def test_an_object_is_kept_although_its_entry_is_too_large(device, ann, url):
     ann.create(f"{url}/a", {"title": "x" * 100_000}, access="open")
     with device(online=True) as bob:
-        assert keep_all(bob, url, 1).entries[0].error.code == 413
+        assert titles(keep_all(bob, url, 1)) == ["x" * 100_000]
     with device(online=False) as bob:
         assert len(bob.subscribe(f"{url}/a")["title"]) == 100_000
 

@@ -49,6 +49,7 @@ void Object::loaded(StoredObject stored) {
   view_.update_head(membership());
   count_undone(true);
   observer_(*this, {.logs = ledger_.take_log_changes(), .reloaded = true});
+  view_.notify_lists();
   if (ledger_.evict_payloads()) evicted_ = true;
   schedule_commit();
 }
@@ -85,6 +86,7 @@ void Object::abort(const Error& error, room::ReplicaEnd end) {
     for (const auto& done : batch.reads) done(error);
   }
   view_.deliver({.end = end});
+  view_.notify_lists();
   observer_(*this, change);
 }
 
@@ -429,6 +431,7 @@ Delivery Object::prepare_delivery(const Batch& batch) {
   }
   std::vector<const Entry*> applied = ledger_.take_applied();
   lost_.note_shown();
+  if (std::ranges::any_of(applied, &Entry::as<Data>)) view_.touch();
   // The room already has the updates that it wrote.
   std::erase_if(applied, [&](const Entry* entry) {
     return !entry->is_control() && batch.own.contains(entry->hash);
@@ -477,7 +480,9 @@ void Object::finish_commit() {
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();
   if (changed) observer_(*this, batch.change);
   for (const Done<>& done : batch.writes) done({});
+  const bool room_tells_lists = view_.is_open() && !batch.delivery.end && !batch.delivery.rights;
   if (!room_is_loading) view_.deliver(std::move(batch.delivery));
+  if (changed && !room_tells_lists) view_.notify_lists();
   for (const auto& done : batch.reads) done(batch.state);
   for (const Done<>& done : batch.waiters) done({});
 }

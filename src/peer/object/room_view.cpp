@@ -8,9 +8,12 @@
 namespace syncline::peer {
 namespace {
 
-/// A loaded room starts at a random sequence number below this, so that a client's position from an
-/// earlier load is not taken for a current one.
+/// A room first starts at a random sequence number below this, so that a client's position from an
+/// earlier run is not taken for a current one.
 constexpr std::uint64_t kFirstSeqMax = std::uint64_t{1} << 48;
+/// Lists order an object's states by that number. So a later load skips this many, and one for each
+/// microsecond since the last load, which is more than that room can have used.
+constexpr std::uint64_t kSeqGap = std::uint64_t{1} << 20;
 /// The same on every fetch, so that clients keep their copies if this peer loses its store.
 constexpr std::string_view kFetchedIncarnation = "peer";
 
@@ -104,14 +107,23 @@ Bytes RoomView::encode_state(const Ledger& ledger) const {
 }
 
 storage::Stored RoomView::build(const Ledger& ledger) {
-  const stored::ObjectState state = stored::make_state({}, context_.random);
+  stored::ObjectState state = stored::make_state({}, context_.random);
   room::Unmerged left = room::merge_remote(*state.doc, decrypt(ledger, ledger.applied()), nullptr);
   waiting_ = std::move(left.waiting);
   for (const std::string& author : left.malformed) report_malformed(author);
-  return {.head = head_.encode(),
-          .snapshot = stored::encode_snapshot(state),
-          .upto = 1 + context_.random.next() % kFirstSeqMax};
+  const std::uint64_t drawn = 1 + context_.random.next() % kFirstSeqMax;
+  const Duration now = context_.clock.now();
+  const auto elapsed = (now - std::exchange(built_at_, now)) / std::chrono::microseconds(1);
+  first_seq_ = first_seq_ == 0 ? drawn : first_seq_ + kSeqGap + static_cast<std::uint64_t>(elapsed);
+  storage::Stored built{
+      .head = head_.encode(), .snapshot = stored::encode_snapshot(state), .upto = first_seq_};
+  state.seq = first_seq_;
+  state.changed_ms = changed_ms_;
+  if (changed_ms_ > 0) built.tail.push_back(stored::time_record(state));
+  return built;
 }
+
+void RoomView::notify_lists() const { context_.rooms->list_topics().notify(head_.url); }
 
 void RoomView::deliver(Delivery delivery) {
   if (delivery.updates.empty() && !delivery.rights && !delivery.end) return;

@@ -53,6 +53,10 @@ class RoomView {
 
   /// Does nothing unless the room is open.
   void deliver(Delivery delivery);
+  /// Notes the time of a change.
+  void touch() { changed_ms_ = context_.clock.wall_ms(); }
+  /// Has the live lists read the object again. An open room tells them only of its updates.
+  void notify_lists() const;
 
  private:
   void report_malformed(const std::string& author) const;
@@ -63,6 +67,11 @@ class RoomView {
   stored::Head head_;
   /// Updates that depend on content which their entries did not name.
   std::vector<bus::Part> waiting_;
+  /// Zero until the object changes in this run, since entries have no times.
+  std::int64_t changed_ms_ = 0;
+  /// The sequence number at which the room was last loaded, and when.
+  std::uint64_t first_seq_ = 0;
+  Duration built_at_{};
   CallbackScope scope_;
 };
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "access/sight.hpp"
+#include "bus/list_hashes.hpp"
 #include "room/ports.hpp"
 #include "stored/object_state.hpp"
 
@@ -16,9 +17,8 @@ struct RoomServices;
 void add_entry(const stored::Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries);
 
-/// The `op` of the bus::Inspect request. Its arguments are the list's `only`.
-inline constexpr const char* kListEntryOp = "entry";
-/// The same for a query (query_row.hpp).
+using bus::kListEntryOp;
+/// The `op` of the bus::Inspect request for a query (query_row.hpp).
 inline constexpr const char* kQueryRowOp = "row";
 
 inline bool asks_for_list_entry(const bus::Message& message) {

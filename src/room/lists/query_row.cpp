@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "bus/requests.hpp"
+#include "query/searched_texts.hpp"
 #include "room/lists/list_entry.hpp"
-#include "room/lists/searched_texts.hpp"
 #include "room/request_copy.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
@@ -74,7 +74,7 @@ Result<Value> read_row(const stored::ObjectState& state, RowReading& reading) {
       SYNCLINE_TRY(check_entry_size(url, cells.back()));
   }
   if (const query::Search& search = reading.query.search; search.has_words()) {
-    const std::vector<std::string> texts = searched_texts(
+    const std::vector<std::string> texts = query::searched_texts(
         *visible_copy(state, reading.searched ? *reading.searched : access::Sight::everything()));
     cells.emplace_back(query::words_of(texts));
     if (reading.has_entry) reading.about.set("excerpt", search.excerpt(texts));

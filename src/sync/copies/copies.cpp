@@ -20,6 +20,9 @@ Error not_subscribed(const std::string& url) {
   return {Code::kNotFound, url + " is not subscribed here"};
 }
 
+/// Waits for the changes that are made meanwhile too.
+constexpr std::uint64_t kAllChanges = std::numeric_limits<std::uint64_t>::max();
+
 Error syncer_ended() { return {Code::kUnavailable, "the syncer ended"}; }
 
 bool is_being_created(const Replica& replica) {
@@ -36,25 +39,45 @@ std::optional<Error> why_not_created(const Replica& replica) {
 
 }  // namespace
 
+Result<void> unless_final(const Result<void>& refreshed) {
+  if (refreshed.ok() || refreshed.error().reason() == "unsubscribed") return {};
+  const Code code = refreshed.error().code();
+  const bool may_pass =
+      code == Code::kUnavailable || code == Code::kTimeout || code == Code::kTooFast;
+  return may_pass ? refreshed : Result<void>();
+}
+
 void Copies::start() {
   if (ports_.store == nullptr) return opened({});
   LocalWork& local = ports_.local;
   const auto visit = [this, &local](const std::string& url, const Kept& kept) {
     ports_.context.rejected_entries().restore(url, kept);
-    const bool may_rest = ports_.options.load_on_demand || local.copies().note(url).is_cache;
-    if (kept.facts.followed && !(may_rest && kept.is_settled()) &&
-        !local.requests().has_deletion(url))
-      restore(url, kept);
+    local.copy_rows().check(url, kept);
+    const bool may_rest = ports_.options.load_on_demand || local.rows().is_cache(url);
+    if (!kept.facts.followed || (may_rest && kept.is_settled()) ||
+        local.requests().has_deletion(url))
+      return;
+    restore(url, kept);
+    records_[url].users.emplace(kSubscriber, kept.facts.only);
+  };
+  const auto prepare = [this, &local](Finished next) {
+    local.read([this, &local, next = std::move(next)](const Result<void>& read) {
+      if (std::ranges::any_of(local.rows().under(""), &Row::is_cache)) skip_caches_at_start();
+      next(read);
+    });
   };
   ports_.store->open(ports_.context.identity(), visit,
-                     session_.scope().bind(std::bind_front(&Copies::opened, this)),
-                     [&local](Finished next) { local.read(std::move(next)); });
+                     session_.scope().bind(std::bind_front(&Copies::opened, this)), prepare);
+}
+
+void Copies::skip_caches_at_start() {
+  ports_.store->use_index(std::bind_front(&Rows::is_cache, &ports_.local.rows()));
 }
 
 void Copies::opened(const Result<void>& read) {
   ready_ = read;
   if (read.ok()) {
-    if (!ports_.options.has_own_host) ports_.local.copies().start();
+    if (!ports_.local.rows().empty()) ports_.local.copy_rows().start();
     session_.link().start();
   } else {
     for (auto& [url, its] : records_) its.replica.reset();
@@ -154,7 +177,11 @@ const Copies::Record& Copies::record(const std::string& url) const {
 }
 
 void Copies::prune(const std::string& url) {
-  if (record(url).is_blank()) records_.erase(url);
+  const auto found = records_.find(url);
+  if (found == records_.end()) return;
+  Record& its = found->second;
+  if (!its.replica && its.subscribers.empty()) its.users.clear();
+  if (its.is_blank()) records_.erase(found);
 }
 
 void Copies::set_replica(const std::string& url, std::shared_ptr<Replica> replica) {
@@ -239,37 +266,63 @@ void Copies::catch_up(const std::string& typed, Done<void> done, std::optional<s
   when_ready([this, typed, seq, done = std::move(done)](const Result<void>& ready) {
     const Result<std::string> url = canonical(typed);
     if (!ready.ok() || !url.ok()) return done(ready.ok() ? url.error() : ready.error());
-    const auto known = replica(*url);
-    if (known) known->ask_for_grant();
-    if (const Record& its = record(*url); !known) {
+    if (const Record& its = record(*url); !its.replica) {
       if (its.denial) return done(*its.denial);
       if (const Object last = its.last_object.lock(); last && session_.down() == nullptr)
         return done(*last->ended());
     }
-    const auto wait = [this, url = *url, known, done] {
-      ports_.flushes.add(
-          {.url = url, .replica = known, .made = known ? known->edits().made() : 0, .done = done});
-    };
-    const auto in_step = [known] {
-      const Result<bool> answer = known->in_step(known->edits().made());
-      return answer.ok() && *answer;
-    };
-    if (!known || !session_.link().up() || !in_step()) return wait();
-    if (seq && *seq > known->seq()) known->refresh();
-    if (seq) return wait();
-    // What others wrote until now is on its way before the answer to this. Where that does not hold
-    // (a slow reader is told later), a new subscription brings it.
-    const auto compare = [known, in_step, wait, done](const Result<Value>& about) {
-      // The room rejects requests before it ends the subscription, which waits for the disk.
-      if (!about.ok() && about.error().reason() == "kicked") return done(about.error());
-      const Value* const newest = about.ok() && about->is_object() ? about->find("seq") : nullptr;
-      if (newest != nullptr && newest->is_number() && in_step() &&
-          newest->number() > static_cast<double>(known->seq()))
-        known->refresh();
-      wait();
-    };
-    session_.request_value(bus::Describe{.url = *url}, Repeat::kYes, compare);
+    await_updates(*url, done, seq, OwnEdits::kAwait);
   });
+}
+
+void Copies::refresh(const std::string& typed, Done<void> done, std::optional<std::uint64_t> seq) {
+  const auto start = [this, done, seq](const std::string& url) {
+    const auto known = replica(url);
+    if (!known || (seq && known->listens() && known->seq() >= *seq)) return done({});
+    const auto finish = [done, borrowed = std::make_shared<Handle>(borrow(url))](
+                            const auto& result) { done(result); };
+    await_updates(url, finish, seq, OwnEdits::kIgnore);
+  };
+  // The update may follow the answer that has named it.
+  when_ready(on_success([=, this] { when_usable(typed, Purpose::kOther, start, done); }, done));
+}
+
+void Copies::await_updates(const std::string& url, Done<void> done,
+                           std::optional<std::uint64_t> seq, OwnEdits own) {
+  const auto known = replica(url);
+  if (known) known->ask_for_grant();
+  const auto made = [known, own] {
+    return known && own == OwnEdits::kAwait ? known->edits().made() : 0;
+  };
+  const auto wait = [this, url, known, made, done] {
+    ports_.flushes.add({.url = url, .replica = known, .made = made(), .done = done});
+  };
+  const auto in_step = [known, made] {
+    const Result<bool> answer = known->in_step(made());
+    return answer.ok() && *answer;
+  };
+  if (!known || !session_.link().up() || !in_step()) return wait();
+  if (seq && *seq > known->seq()) known->refresh();
+  if (seq) return wait();
+  // What others wrote until now is on its way before the answer to this. Where that does not hold
+  // (a slow reader is told later), a new subscription brings it.
+  const auto compare = [known, in_step, wait, done](const Result<Value>& about) {
+    // The room rejects requests before it ends the subscription, which waits for the disk.
+    if (!about.ok() && about.error().reason() == "kicked") return done(about.error());
+    const Value* const newest = about.ok() && about->is_object() ? about->find("seq") : nullptr;
+    if (newest != nullptr && newest->is_number() && in_step() &&
+        newest->number() > static_cast<double>(known->seq()))
+      known->refresh();
+    wait();
+  };
+  session_.request_value(bus::Describe{.url = url}, Repeat::kYes, compare);
+}
+
+Handle Copies::borrow(const std::string& url) {
+  return Handle(session_.scope().bind([this, url, mark = borrowed_.insert(url)] {
+    borrowed_.erase(mark);
+    unload_later(url);
+  }));
 }
 
 void Copies::save(Done<void> done) {
@@ -282,17 +335,40 @@ void Copies::save(Done<void> done) {
 
 // ---- ending ----
 
+bool Copies::remove_user(Replica& replica, User user) {
+  std::map<User, Value>& users = records_[replica.url()].users;
+  if (users.erase(user) > 0 && !users.empty()) replica.select(selection_of(replica.url()));
+  return !users.empty();
+}
+
+void Copies::release(const std::string& typed, User user) {
+  const Result<std::string> url = canonical(typed);
+  if (!url.ok() || !record(*url).users.contains(user)) return;
+  const auto known = replica(*url);
+  if (!known) return void(records_[*url].users.erase(user));
+  if (remove_user(*known, user)) return;
+  const auto ignore = [](const Result<void>&) {};
+  if (ports_.options.has_data_file()) return close(*url, ignore);
+  records_[*url].is_leaving = true;
+  const auto leave = [this, known, ignore](const Result<void>&) {
+    if (!known->ended() && is_leaving(*known)) unsubscribe_now(*known, ignore);
+  };
+  ports_.flushes.add(
+      Flushes::Flush{.targets = {{known, kAllChanges}}, .done = session_.scope().bind(leave)});
+}
+
 void Copies::unsubscribe(const std::string& typed, Done<void> done, StoredCopy stored) {
   const bool keeps = stored == StoredCopy::kKeep && ports_.options.has_data_file();
   if (const std::optional<std::string> name = damaged_name(typed))
     return keeps ? session_.fail_later(done, *damaged(*name)) : discard_damaged(*name, done);
   const Result<std::string> url = canonical(typed);
   if (url.ok() && is_closed(*url)) {
-    if (keeps) return save(std::move(done));
+    if (keeps) return ports_.store->saved(*url, std::move(done));
     return when_usable(*url, Purpose::kOther, [=, this](auto&) { unsubscribe(typed, done); }, done);
   }
   const auto known = find(typed);
   if (!known) return session_.fail_later(done, not_subscribed(typed));
+  if (remove_user(*known, kSubscriber)) return when_ready(std::move(done));
   unwanted_.erase(*url);
   records_[*url].is_leaving = true;
   const bool has_store = ports_.store != nullptr;
@@ -308,8 +384,8 @@ void Copies::unsubscribe(const std::string& typed, Done<void> done, StoredCopy s
   if (has_store && session_.down() != nullptr) return session_.later([leave] { leave({}); });
   // Also for what is written until then: what is on its way when the copy ends would be listed as
   // rejected, too.
-  constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
-  ports_.flushes.add_with_timeout({.targets = {{known, kAll}}, .done = leave, .leaves = has_store});
+  ports_.flushes.add_with_timeout(
+      {.targets = {{known, kAllChanges}}, .done = leave, .leaves = has_store});
 }
 
 void Copies::unsubscribe_now(Replica& replica, const Done<void>& done) {
@@ -330,13 +406,14 @@ void Copies::close(const std::string& typed, Done<void> done) {
   if (!ports_.options.has_data_file())
     return session_.fail_later(
         done, {Code::kMalformed, "keep needs a data file: set data, or remove keep"});
-  if (is_closed(*url)) return save(std::move(done));
+  if (is_closed(*url)) return ports_.store->saved(*url, std::move(done));
   const auto known = replica(*url);
   if (!known) return session_.fail_later(done, not_subscribed(typed));
+  if (remove_user(*known, kSubscriber)) return ports_.store->saved(*url, std::move(done));
   records_[*url].is_leaving = true;
   const auto end_object = [this, known, done] {
     if (known->ended() || !std::exchange(records_[known->url()].is_leaving, false))
-      return save(done);
+      return ports_.store->saved(known->url(), done);
     const Object object = known->live();
     if (is_idle(*known)) {
       unload(*known);
@@ -347,7 +424,7 @@ void Copies::close(const std::string& typed, Done<void> done) {
     // Only now, since its listeners may open the copy again.
     object->retire(unsubscribed_error(known->url()));
     ports_.talks.forget(known->url());
-    save(done);
+    ports_.store->saved(known->url(), done);
   };
   // In a turn of its own, since the caller may be in a transaction or an observer.
   when_ready(on_success(end_object, std::move(done)));
@@ -404,7 +481,8 @@ void Copies::remove_at_hub(const std::string& url, const Done<void>& done) {
   const Done<void> deleted = [known, done](const Result<void>& result) {
     // The caller may create another one at once. The copy goes also if the host has no such
     // object.
-    if (known && (result.ok() || result.error().code() == Code::kNotFound))
+    if (known && result.ok()) known->forget(deleted_error(known->url()));
+    if (known && !result.ok() && result.error().code() == Code::kNotFound)
       known->end(deleted_error(known->url()));
     done(result);
   };
@@ -435,6 +513,7 @@ void Copies::discard_damaged(const std::string& name, Done<void> done) {
   const auto discarded = [this, name, done](const Result<storage::Ticket>& written) {
     if (!written.ok()) return done(written.error());
     ports_.store->journal(name);  // From here on, the store accepts a new copy.
+    ports_.local.copy_rows().touch(name);
     done({});
   };
   const auto check = [this, name, done = std::move(done),
@@ -455,6 +534,7 @@ Replica& Copies::restore(const std::string& url, const Kept& kept) {
   const auto added =
       add(url, local_document(kept, object::draw_client_id(ports_.context.random())));
   added->restore(kept);
+  if (kept.facts.creation) created_ms_ = std::max(created_ms_, kept.facts.creation->time_ms());
   return *added;
 }
 
@@ -492,18 +572,22 @@ void Copies::loaded(const std::string& url, const Result<Kept>& kept) {
     Replica& restored = restore(url, *kept);
     unwanted_.insert(url);
     if (session_.link().up()) restored.on_up();
-    unload_later();
+    ports_.local.copy_rows().touch(url);
+    unload_later(url);
   }
   for (const Done<void>& done : waiting->loads) done(kept.ok() ? Result<void>() : kept.error());
 }
 
-void Copies::unload_later() {
-  if (unwanted_.empty() || std::exchange(is_unload_posted_, true)) return;
-  session_.later([this] {
-    is_unload_posted_ = false;
-    for (auto next = unwanted_.begin(); next != unwanted_.end();)
-      if (const auto known = replica(*next++); is_idle(*known)) unload(*known);
-  });
+void Copies::unload_later(const std::string& url) {
+  if (!unwanted_.contains(url)) return;
+  if (unload_due_.empty())
+    session_.later([this] {
+      for (const std::string& due : std::exchange(unload_due_, {}))
+        if (const auto known = replica(due);
+            unwanted_.contains(due) && !borrowed_.contains(due) && is_idle(*known))
+          unload(*known);
+    });
+  unload_due_.insert(url);
 }
 
 bool Copies::is_idle(const Replica& replica) const {
@@ -514,6 +598,7 @@ bool Copies::is_idle(const Replica& replica) const {
 }
 
 void Copies::unload(Replica& replica) {
+  ports_.local.copy_rows().on_closing(replica);
   session_.leave(replica.channel());
   ports_.store->journal(replica.url())->fold_if_loose();
   set_replica(replica.url(), nullptr);
@@ -522,8 +607,23 @@ void Copies::unload(Replica& replica) {
 
 // ---- events ----
 
+void Copies::on_up() {
+  // The hub dates creations as they arrive. Subscribing runs no callback, so the replicas stay.
+  std::vector<std::pair<std::int64_t, Replica*>> all;
+  for (const auto& replica : replicas())
+    all.emplace_back(replica->confirmed() ? 0 : replica->creation().time_ms(), replica.get());
+  std::ranges::stable_sort(all, {}, &decltype(all)::value_type::first);
+  for (const auto& [time_ms, replica] : all) replica->on_up();
+}
+
+void Copies::on_deleted(Replica& replica) {
+  const Error why = deleted_error(replica.url());
+  // The program has given up its earlier edits with the object.
+  ports_.local.requests().is_leaving(replica.url()) ? replica.forget(why) : replica.end(why);
+}
+
 void Copies::on_down() {
-  unload_later();
+  for (const std::string& url : unwanted_) unload_later(url);
   std::vector<std::string> begun;
   for (const auto& [url, its] : records_)
     if (its.creating) begun.push_back(url);
@@ -534,12 +634,13 @@ void Copies::on_settled(const Replica& replica) {
   if (!is_being_created(replica))
     session_.requests().release(replica.url(), why_not_created(replica));
   ports_.flushes.finish_later();
-  unload_later();
+  unload_later(replica.url());
 }
 
 void Copies::on_renamed(Replica& replica, const std::string& from) {
   set_replica(replica.url(), replica.shared_from_this());
   records_[replica.url()].is_leaving = record(from).is_leaving;
+  records_[replica.url()].users = record(from).users;
   set_replica(from, nullptr);
   session_.requests().release(from, Error(Code::kConflict, "exists", from + " is another object"));
   log::info("sync", from + " was renamed to " + replica.url());

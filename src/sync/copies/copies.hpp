@@ -2,6 +2,7 @@
 // README.md says what each call does in each state.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -35,7 +36,13 @@ struct CreateRequest {
   bool typed_forms = true;
   /// For open(): local edits may merge with an object that began with the same state.
   bool merges = false;
+  /// For an offline open() of an object that the hub has listed: it is never created again.
+  bool must_exist = false;
 };
+
+/// Keeps only an error of Copies::refresh() that may pass. A copy that has ended, or that the hub
+/// turns away, accepts no write that could be lost.
+Result<void> unless_final(const Result<void>& refreshed);
 
 /// The program's calls take a URL as it was typed, and the others a canonical one.
 /// Identity. Thread: its syncer's executor.
@@ -55,6 +62,9 @@ class Copies {
   };
   enum class Purpose { kCreate, kSubscribe, kOther };
   enum class StoredCopy { kDelete, kKeep };
+  /// One of those that keep a copy open: the program's subscription, or a hold.
+  using User = std::uint64_t;
+  static constexpr User kSubscriber = 0;
 
   /// All must outlive it. The constructor uses none.
   struct Ports {
@@ -100,8 +110,14 @@ class Copies {
   std::vector<std::string> urls() const;
   /// The number of copies that are being read.
   std::size_t loading() const { return loading_; }
-  /// That, and those that are in memory without the program.
-  std::size_t in_transit() const { return loading_ + unwanted_.size(); }
+  /// That, and those that are about to leave memory.
+  std::size_t in_transit() const {
+    return loading_ + unwanted_.size() - std::min(unwanted_.size(), borrowed_.size());
+  }
+  /// As ReplicaStore::seq_of(), or 0 without a storage.
+  std::uint64_t stored_seq(const std::string& url) const {
+    return ports_.store != nullptr ? ports_.store->seq_of(url) : 0;
+  }
   /// As Session::Hooks has it.
   std::string awaited_creation(const bus::Body& request) const;
 
@@ -120,6 +136,11 @@ class Copies {
   /// updates up to that number. Errors: kUnavailable, at once, if the host is out of reach;
   /// kNotFound if there is no copy, or the host lacks the object; what has ended or holds the copy.
   void catch_up(const std::string& typed, Done<void> done, std::optional<std::uint64_t> seq = {});
+  /// The same for any copy, also a closed one, but it does not wait for local edits. It succeeds
+  /// without a copy.
+  void refresh(const std::string& typed, Done<void> done, std::optional<std::uint64_t> seq = {});
+  /// Until the handle ends, the copy is not unloaded by itself.
+  Handle borrow(const std::string& url);
   /// Waits until every local change so far survives a crash, if there is a storage.
   void save(Done<void> done);
 
@@ -131,22 +152,26 @@ class Copies {
               Done<Object> done);
   /// The same from a document (update v1).
   void create_from(const std::string& typed, Bytes state, CreateRequest request, Done<Object> done);
-  /// Gets a live copy; the same one for every caller. It has the paths `only`
-  /// (access/sight.hpp), unless the host is out of reach. Errors: kNotFound, kDenied, kGone,
-  /// kMalformed.
-  void subscribe(const std::string& typed, Done<Object> done, const Value& only = {});
+  /// Gets a live copy; the same one for every caller. It has the last paths `only`
+  /// (access/sight.hpp) of each user, unless the host is out of reach. Errors: kNotFound, kDenied,
+  /// kGone, kMalformed.
+  void subscribe(const std::string& typed, Done<Object> done, const Value& only = {},
+                 User user = kSubscriber);
   /// Subscribes, or creates the object if it does not exist or the device is offline.
   void open(const std::string& typed, const Value& initial, CreateRequest request,
             Done<Object> done);
   /// Merges a document (update v1) into an open copy. Errors: kNotFound, kMalformed, kDenied.
   Result<void> import(const std::string& typed, const Bytes& update);
-  /// Makes the stored copy of an object current, and leaves it closed unless it is open.
-  void sync_copy(const std::string& url, const Done<void>& done);
+  /// Stores a whole and current copy of an object, and leaves it closed unless it is open.
+  void download(const std::string& url, const Done<void>& done);
   /// Applies the large state of an object without a copy, outside the lock. The handle must live
   /// while the answer is handled.
   Handle preload(const bus::Subscribed& subscribed);
 
   // ---- ending (copies.cpp); each is answered once the change is stored
+  /// Ends a hold. If that was the last user, it ends the copy once no edit can be lost by that.
+  void release(const std::string& typed, User user);
+  /// This and close() end only the subscription of a copy that is held.
   /// Waits for what was written, and ends the copy. With a storage it does not wait offline: with
   /// kDelete, unacknowledged edits are listed as rejected; kKeep ends in close().
   void unsubscribe(const std::string& typed, Done<void> done,
@@ -170,7 +195,10 @@ class Copies {
   void erase(const std::string& url, Done<void> done, std::function<bool()> is_meant = nullptr);
 
   // ---- events, as in LinkEvents and ReplicaContext
+  void on_up();
   void on_down();
+  /// The hub has deleted the object.
+  void on_deleted(Replica& replica);
   void on_settled(const Replica& replica);
   void on_created(const Replica& replica);
   bool on_not_created(const Replica& replica, const Error& error);
@@ -189,6 +217,8 @@ class Copies {
   };
   struct Record {
     std::shared_ptr<Replica> replica;
+    /// The paths of each, which may be null.
+    std::map<User, Value> users;
     /// Whether an unsubscribe() or close() is about to end the replica's object.
     bool is_leaving = false;
     /// The calls that wait for the answer to a first subscription, for a creation, or for the
@@ -209,16 +239,25 @@ class Copies {
   void set_replica(const std::string& url, std::shared_ptr<Replica> replica);
   std::shared_ptr<Replica> add(const std::string& url, std::unique_ptr<crdt::Doc> doc);
   std::unique_ptr<Creating> take_creating(const std::string& url);
+  void skip_caches_at_start();
   void opened(const Result<void>& read);
   void await_deletion(const std::string& url, std::function<void()> retry,
                       std::function<void()> fail);
   void retire_ended();
+  enum class OwnEdits { kAwait, kIgnore };
+  void await_updates(const std::string& url, Done<void> done, std::optional<std::uint64_t> seq,
+                     OwnEdits own);
 
   void create_with(const std::string& typed, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
   void create_stored(std::unique_ptr<crdt::Doc> doc, bus::Create create, Done<Object> done);
   void create_offline(const std::string& url);
-  void get_copy(const std::string& typed, const Value& only, const Done<Object>& done);
+  void get_copy(const std::string& typed, const Value& only, std::optional<User> user,
+                const Done<Object>& done);
+  /// Returns the paths of all users.
+  Value selection_of(const std::string& url) const;
+  /// Returns whether others still use the copy.
+  bool remove_user(Replica& replica, User user);
   void subscribed(const std::string& url, const Value& only, Result<Answer> answer);
   content::TypedForms typed_forms(const CreateRequest& request) const;
 
@@ -233,7 +272,7 @@ class Copies {
   Replica& restore(const std::string& url, const Kept& kept);
   Reading& read(const std::string& url);
   void loaded(const std::string& url, const Result<Kept>& kept);
-  void unload_later();
+  void unload_later(const std::string& url);
   bool is_idle(const Replica& replica) const;
   void unload(Replica& replica);
 
@@ -248,7 +287,11 @@ class Copies {
   std::size_t loading_ = 0;
   /// The replicas whose objects the program does not have. Each is unloaded once it is idle.
   std::set<std::string> unwanted_;
-  bool is_unload_posted_ = false;
+  /// Those that may have become idle in this turn, and those that must stay.
+  std::set<std::string> unload_due_;
+  std::multiset<std::string> borrowed_;
+  /// The time of the last creation. Each gets a later one.
+  std::int64_t created_ms_ = 0;
   /// The replicas that have ended in this turn.
   std::vector<std::shared_ptr<Replica>> ended_;
   /// The result of preload().

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "access/sight.hpp"
+#include "access/tuning.hpp"
 #include "base/fnv.hpp"
 #include "bus/creation_access.hpp"
 #include "crdt/inspect.hpp"
@@ -114,8 +115,10 @@ void Copies::create_with(const std::string& typed, std::unique_ptr<crdt::Doc> do
   if (!valid.ok()) return session_.fail_later(done, valid.error());
   // It makes a repeated create recognizable.
   const std::string nonce = encoding::to_base64(ports_.context.random().bytes(16));
+  created_ms_ = std::max(ports_.context.wall_ms(), created_ms_ + 1);
+  const char* const kind = request.must_exist ? kListedNonce : request.merges ? kMergingNonce : "";
   bus::Create create{.url = *url,
-                     .nonce = (request.merges ? kMergingNonce : "") + nonce,
+                     .nonce = kind + nonce + kNonceTime + std::to_string(created_ms_),
                      .schema = request.schema,
                      .access = std::move(request.access),
                      .state = std::move(state),
@@ -138,6 +141,8 @@ void Copies::create_with(const std::string& typed, std::unique_ptr<crdt::Doc> do
     if (!created.ok()) return done(created.error());
     if (const auto old = replica(url)) old->end({Code::kGone, url + " was deleted and made anew"});
     const auto made = add(url, std::move(*held));
+    records_[url].users[kSubscriber] = {};
+    ports_.local.copy_rows().on_created(url);
     made->use_schema(schema);
     made->created(*created, lacks);
     done(made->live());
@@ -151,7 +156,9 @@ void Copies::create_stored(std::unique_ptr<crdt::Doc> doc, bus::Create create, D
   if (has_copy(url))
     return done(Error(Code::kConflict, "exists", "this syncer already has a copy of " + url));
   const auto made = add(url, std::move(doc));
-  ports_.local.copies().claim(url);
+  records_[url].users[kSubscriber] = {};
+  ports_.local.rows().claim(url);
+  if (!create.nonce.starts_with(kListedNonce)) ports_.local.copy_rows().on_created(url);
   ports_.context.on_queued(*made);
   records_[url].creating = std::make_unique<Creating>(
       Creating{.calls = {std::move(done)},
@@ -205,37 +212,56 @@ bool Copies::on_not_created(const Replica& replica, const Error& error) {
   if (!creating) return false;
   session_.later([this, url = replica.url(), calls = std::move(creating->calls), error] {
     calls.front()(error);
-    for (const Done<Object>& done : calls | std::views::drop(1)) get_copy(url, {}, done);
+    for (const Done<Object>& done : calls | std::views::drop(1))
+      get_copy(url, {}, kSubscriber, done);
   });
   return true;
 }
 
 // ---- subscribing ----
 
-void Copies::subscribe(const std::string& typed, Done<Object> done, const Value& only) {
+void Copies::subscribe(const std::string& typed, Done<Object> done, const Value& only, User user) {
   if (const auto selection = access::parse_selection(only); !selection.ok())
     return session_.fail_later(done, selection.error());
-  get_copy(typed, only, [=, this, alive = session_.scope().watch()](Result<Object> copy) {
+  get_copy(typed, only, user, [=, this, alive = session_.scope().watch()](Result<Object> copy) {
     const auto known = copy.ok() && !alive.expired() ? replica((*copy)->url()) : nullptr;
-    if (known && ports_.local.copies().claim(known->url())) unwanted_.erase(known->url());
-    if (!known || !known->select(only)) return done(std::move(copy));
+    if (known) ports_.local.rows().claim(known->url());
+    const bool is_used = known && !record(known->url()).users.empty();
+    if (!is_used || !known->select(selection_of(known->url()))) return done(std::move(copy));
     catch_up(known->url(), [known, copy, done](const Result<void>&) {
       done(known->ended() ? Result<Object>(*known->ended()) : copy);
     });
   });
 }
 
-/// Gets the copy that is here, or else a new one with the paths `only`.
-void Copies::get_copy(const std::string& typed, const Value& only, const Done<Object>& done) {
-  const auto get = [this, only, done](const std::string& url) {
+Value Copies::selection_of(const std::string& url) const {
+  const std::map<User, Value>& users = record(url).users;
+  if (users.size() == 1) return users.begin()->second;
+  Value::Array all;
+  for (const auto& [user, only] : users) {
+    if (only.is_null()) return {};
+    for (const Value& path : only.items())
+      if (std::ranges::count(all, path) == 0) all.push_back(path);
+  }
+  return all.size() > access::kSelectedPathsMax ? Value() : Value(std::move(all));
+}
+
+/// Gets the copy that is here, or else a new one with the paths `only`. Without a user, a new one
+/// is closed again.
+void Copies::get_copy(const std::string& typed, const Value& only, std::optional<User> user,
+                      const Done<Object>& done) {
+  const auto get = [this, only, user, done](const std::string& url) {
     const State state = state_of(url);
     if (state == State::kDamaged) return session_.fail_later(done, *damaged(url));
-    unwanted_.erase(url);
     Record& its = records_[url];
+    if (user) {
+      unwanted_.erase(url);
+      its.users[*user] = only;
+      its.is_leaving = false;
+    }
     if (state == State::kCreating) return its.creating->calls.push_back(done);
     if (state == State::kEnded) return session_.fail_later(done, *its.replica->ended());
     if (const auto known = its.replica) {
-      its.is_leaving = false;
       known->ask_for_grant();
       return session_.later([done, live = known->live()] { done(live); });
     }
@@ -268,10 +294,11 @@ Handle Copies::preload(const bus::Subscribed& subscribed) {
 
 void Copies::subscribed(const std::string& url, const Value& only, Result<Answer> answer) {
   const std::vector<Done<Object>> waiting = std::exchange(records_[url].subscribers, {});
-  prune(url);
   if (!answer.ok() && answer.error().reason() == Withdrawal::kCancelled) {
     // Only the first caller has withdrawn.
-    for (const Done<Object>& other : waiting | std::views::drop(1)) get_copy(url, only, other);
+    for (const Done<Object>& other : waiting | std::views::drop(1))
+      get_copy(url, only, std::nullopt, other);
+    prune(url);
     return waiting.front()(answer.error());
   }
   Result<bus::Subscribed> subscribed = expect<bus::Subscribed>(std::move(answer));
@@ -285,10 +312,12 @@ void Copies::subscribed(const std::string& url, const Value& only, Result<Answer
     const SharedBytes applied = preloaded_ ? missing.front().update : SharedBytes();
     if (preloaded_) missing.erase(missing.begin());
     known = add(url, preloaded_ ? std::move(preloaded_) : make_doc(ports_.context.random()));
+    if (record(url).users.empty() && ports_.options.has_data_file()) unwanted_.insert(url);
     known->select(only);
     opened = known->subscribed(*subscribed, applied);
     if (!opened.ok()) known->end(opened.error());
   }
+  prune(url);
   // Whose object it is will be known when the create is answered.
   if (Creating* const creating = record(url).creating.get())
     return void(creating->calls.insert(creating->calls.end(), waiting.begin(), waiting.end()));
@@ -296,25 +325,18 @@ void Copies::subscribed(const std::string& url, const Value& only, Result<Answer
     done(opened.ok() ? Result<Object>(known->live()) : opened.error());
 }
 
-void Copies::sync_copy(const std::string& url, const Done<void>& done) {
-  const Done<void> stored =
-      on_success([=, this] { ports_.store->journal(url)->saved(done); }, done);
-  const auto await_hub = [this, url, stored] {
-    ports_.flushes.add({.url = url, .replica = replica(url), .made = 0, .done = stored});
+void Copies::download(const std::string& url, const Done<void>& done) {
+  skip_caches_at_start();
+  const Done<void> store = on_success([=, this] { ports_.store->saved(url, done); }, done);
+  if (!has_copy(url))
+    return get_copy(url, {}, std::nullopt, [store](const Result<Object>& got) {
+      store(got.ok() ? Result<void>() : got.error());
+    });
+  const auto widen = [this, store](const std::string& usable) {
+    if (const auto known = replica(usable)) known->select({});
+    refresh(usable, store);
   };
-  if (replica(url)) return session_.later(await_hub);
-  if (is_closed(url)) return when_usable(url, Purpose::kOther, [=](auto&) { await_hub(); }, done);
-  LocalCopies& notes = ports_.local.copies();
-  CopyNote note = notes.note(url);
-  note.is_cache = true;
-  notes.set_note(url, std::move(note));
-  get_copy(url, {}, session_.scope().bind([this, &notes, url, stored](const Result<Object>& got) {
-    if (!has_copy(url)) notes.forget(url);
-    if (!got.ok()) return stored(got.error());
-    if (replica(url) && notes.note(url).is_cache) unwanted_.insert(url);
-    unload_later();
-    stored({});
-  }));
+  when_usable(url, Purpose::kOther, widen, done);
 }
 
 // ---- both ----
@@ -339,7 +361,9 @@ void Copies::open(const std::string& typed, const Value& initial, CreateRequest 
   const auto create_it = [=, this](bool or_subscribe) {
     Result<Bytes> state = shared_initial_state(url, initial, typed_forms(request));
     if (!state.ok()) return done(state.error());
-    create_from(url, *std::move(state), request, [=, this](Result<Object> created) {
+    CreateRequest asked = request;
+    asked.must_exist = or_subscribe && ports_.local.rows().listed(url) != nullptr;
+    create_from(url, *std::move(state), std::move(asked), [=, this](Result<Object> created) {
       if (created.ok()) return done(std::move(created));
       const Error why = created.error();
       const bool exists = why.reason() == "exists";
@@ -377,7 +401,14 @@ void Copies::open(const std::string& typed, const Value& initial, CreateRequest 
       code == Code::kNotFound || code == Code::kGone ? create_it(false) : done(found);
     });
   };
-  when_ready(session_.withdrawable(on_success(start, done)));
+  // Only the hub can say whether a listed object is still there.
+  const auto decide = [=, this] {
+    if (has_copy(url) || ports_.local.rows().listed(url) == nullptr) return start();
+    session_.after_attempt([=, this] {
+      session_.scope().is_closed() ? done(Error(Code::kUnavailable, "the syncer ended")) : start();
+    });
+  };
+  when_ready(session_.withdrawable(on_success(decide, done)));
 }
 
 Result<void> Copies::import(const std::string& typed, const Bytes& update) {

@@ -1,91 +1,89 @@
 #include "sync/lists/list_keeper.hpp"
 
 #include <utility>
-#include <vector>
-
-#include "sync/offline/row_fields.hpp"
 
 namespace syncline::sync {
+namespace {
 
-bool ListKeeper::is_subscribed(const std::string& url) const {
-  const auto replica = ports_.copies.replica(url);
-  return replica != nullptr && replica->listens() && !copies_.note(url).is_cache;
+/// Such a copy is in memory, and the data file lacks it.
+bool is_unsaved(const Error& failure) { return failure.reason() == "storage"; }
+
+}  // namespace
+
+bool ListKeeper::is_due(const std::string& url) const {
+  return behind_.contains(url) || missing_.contains(url) || fetching_.contains(url) ||
+         failures_.contains(url);
 }
 
-bool ListKeeper::is_noted(const ListEntry& entry) const {
-  const Value* const version = entry.about.find("version");
-  return version != nullptr && copies_.note(entry.url).version == *version &&
-         ports_.copies.has_copy(entry.url);
+const Error* ListKeeper::failure_of(const std::string& url) const {
+  const auto found = failures_.find(url);
+  return found == failures_.end() ? nullptr : &found->second;
 }
 
-bool ListKeeper::is_kept(const std::string& url) const {
-  const ListEntry* const entry = page_.find(url);
-  return entry == nullptr || is_noted(*entry) || is_subscribed(url);
+void ListKeeper::update(const std::set<std::string>& urls) {
+  for (const std::string& url : urls) classify(url);
+  is_confirmed_ = list_.is_following() && (is_confirmed_ || behind_.empty());
+  fetch_next();
 }
 
-const Error* ListKeeper::error(const std::string& url) const {
-  const auto found = errors_.find(url);
-  return found == errors_.end() || is_kept(url) ? nullptr : &found->second;
+void ListKeeper::classify(const std::string& url) {
+  const Row* const row = rows_.find(url);
+  const bool is_listed = row != nullptr && list_.has(*row) && row->hidden != Row::Hidden::kGone &&
+                         !rows_.is_leaving(url);
+  const bool is_behind = is_listed && fetcher_.is_behind(*row);
+  const bool is_missing = is_listed && list_.selector().keeps && !row->has_whole_copy();
+  const Error* const failure = failure_of(url);
+  if (failure != nullptr && !is_behind && !is_missing && !(is_listed && is_unsaved(*failure)))
+    failures_.erase(url);
+  // The hub cannot read an object whose entry has no stamp.
+  if (const Error* const error = is_missing && row->stamp.empty() ? list_.error_of(url) : nullptr)
+    failures_.insert_or_assign(url, *error);
+  const bool may_fetch = !failures_.contains(url);
+  is_behind&& may_fetch ? void(behind_.insert(url)) : void(behind_.erase(url));
+  is_missing&& may_fetch ? void(missing_.insert(url)) : void(missing_.erase(url));
 }
 
-void ListKeeper::note(const ListEntry& entry) {
-  CopyNote note = copies_.note(entry.url);
-  note.version = field_in(entry.about, "version");
-  note.created_ms = number_in(entry.about, "created_ms");
-  note.changed_ms = number_in(entry.about, "changed_ms");
-  copies_.set_note(entry.url, std::move(note));
+void ListKeeper::fetch_next() {
+  using enum Fetcher::Wanted;
+  for (const std::set<std::string>* const due : {&behind_, &missing_})
+    for (const std::string& url : *due) {
+      if (!list_.is_following() || fetching_.size() >= tuning::kCopiesAtOnce) return;
+      if (!fetching_.insert(url).second) continue;
+      fetcher_.fetch(url, list_.selector().keeps ? kWholeCopy : kUpdates,
+                     scope_.bind(std::bind_front(&ListKeeper::fetched, this, url, state_of(url))));
+    }
 }
 
-void ListKeeper::pause() {
-  is_active_ = false;
-  fetch_times_.clear();
-  timer_.reset();
+std::string ListKeeper::state_of(const std::string& url) const {
+  const Row* const row = rows_.find(url);
+  return row == nullptr ? std::string() : row->wanted.empty() ? row->stamp : row->wanted;
 }
 
-void ListKeeper::update() {
-  is_active_ = true;
-  if (open_fetches_ > 0) return;
-  const Duration now = ports_.context.now();
-  std::erase_if(fetch_times_,
-                [now](const auto& fetch) { return fetch.second + tuning::kKeepPause <= now; });
-  std::vector<const ListEntry*> due;
-  std::vector<const ListEntry*> retries;
-  bool has_postponed = false;
-  for (const auto& [url, row] : page_.rows) {
-    if (due.size() == tuning::kCopiesAtOnce) break;
-    // The hub cannot read an object whose entry has no version.
-    if (row->entry.about.find("version") == nullptr || is_noted(row->entry)) continue;
-    if (is_subscribed(url))
-      note(row->entry);
-    else if (fetch_times_.contains(url))
-      has_postponed = true;
-    else
-      (errors_.contains(url) ? retries : due).push_back(&row->entry);
-  }
-  due.insert(due.end(), retries.begin(), retries.end());
-  due.resize(std::min(due.size(), tuning::kCopiesAtOnce));
-  timer_ = has_postponed
-               ? ports_.context.executor().after(tuning::kListRetryPause, [this] { update(); })
-               : Handle();
-  open_fetches_ = due.size();
-  for (const ListEntry* const entry : due) {
-    fetch_times_[entry->url] = now;
-    ports_.copies.sync_copy(entry->url,
-                            scope_.bind(std::bind_front(&ListKeeper::fetched, this, *entry)));
-  }
-}
-
-void ListKeeper::fetched(const ListEntry& entry, const Result<void>& result) {
-  errors_.erase(entry.url);
-  if (result.ok()) note(entry);
+void ListKeeper::fetched(const std::string& url, const std::string& state,
+                         const Result<void>& result) {
+  fetching_.erase(url);
+  classify(url);
+  rows_.notify(url);
   // A lost connection is the list's error.
-  if (!result.ok() && is_active_) errors_.emplace(entry.url, result.error());
-  if (--open_fetches_ > 0) return;
-  ports_.context.executor().post(scope_.bind([this] {
-    if (is_active_) update();
-    const auto on_progress = on_progress_;
-    on_progress();
-  }));
+  if (!list_.is_following()) return;
+  if (!result.ok())
+    failures_.insert_or_assign(url, result.error());
+  else if (is_due(url) && state_of(url) == state)
+    failures_.try_emplace(url, Code::kUnavailable, url + " could not be stored");
+  classify(url);
+  if (has_failures() && !retry_)
+    retry_ = executor_.after(tuning::kQuietCopy, [this] { retry_failed(); });
+}
+
+void ListKeeper::retry_failed() {
+  retry_.reset();
+  if (list_.is_closed()) return;
+  for (const auto& [url, failure] : std::exchange(failures_, {})) {
+    classify(url);
+    if (is_unsaved(failure) && list_.selector().keeps) missing_.insert(url);
+    rows_.notify(url);
+  }
+  fetch_next();
 }
 
 }  // namespace syncline::sync

@@ -1,49 +1,55 @@
-// ListKeeper: keeps a current copy of each entry of one list.
+// ListKeeper: brings the copies of one list's entries up to date, and for a kept list stores those
+// that are missing.
 #pragma once
 
-#include <cstddef>
-#include <functional>
 #include <map>
+#include <set>
 #include <string>
 
-#include "sync/lists/hub_page.hpp"
-#include "sync/lists/local_copies.hpp"
+#include "sync/lists/fetcher.hpp"
+#include "sync/lists/hub_list.hpp"
 
 namespace syncline::sync {
 
 /// Identity. Thread: its syncer's executor.
 class ListKeeper {
  public:
-  /// `page` must outlive it. `on_progress` may destroy it.
-  ListKeeper(const LocalPorts& ports, LocalCopies& copies, const HubPage& page,
-             std::function<void()> on_progress)
-      : ports_(ports), copies_(copies), page_(page), on_progress_(std::move(on_progress)) {}
+  /// All must outlive it.
+  ListKeeper(Executor& executor, const HubList& list, Rows& rows, Fetcher& fetcher)
+      : executor_(executor), list_(list), rows_(rows), fetcher_(fetcher) {}
 
-  /// Fetches what is not current, until pause().
-  void update();
-  void pause();
+  /// Takes the rows that have changed, and fetches what they lack.
+  void update(const std::set<std::string>& urls);
+  void retry_failed();
 
-  /// An entry that the hub lacks is one of the device's own.
-  bool is_kept(const std::string& url) const;
+  /// Whether the list follows the hub, and its copies have caught up since it began to.
+  bool is_confirmed() const { return is_confirmed_; }
+  bool is_catching_up() const { return list_.is_following() && !behind_.empty(); }
+  bool lacks_copies() const { return !missing_.empty() || has_failures(); }
+  bool has_failures() const { return !failures_.empty(); }
+  /// Whether the entry lacks a copy that is current and stored.
+  bool is_due(const std::string& url) const;
   /// Returns why the last fetch of an object has failed, or null.
-  const Error* error(const std::string& url) const;
+  const Error* failure_of(const std::string& url) const;
 
  private:
-  bool is_subscribed(const std::string& url) const;
-  bool is_noted(const ListEntry& entry) const;
-  void note(const ListEntry& entry);
-  void fetched(const ListEntry& entry, const Result<void>& result);
+  void classify(const std::string& url);
+  void fetch_next();
+  void fetched(const std::string& url, const std::string& state, const Result<void>& result);
+  /// Changes when the hub or a fetch has news of the object.
+  std::string state_of(const std::string& url) const;
 
-  const LocalPorts& ports_;
-  LocalCopies& copies_;
-  const HubPage& page_;
-  const std::function<void()> on_progress_;
-  std::map<std::string, Error> errors_;
-  /// When each object was last fetched.
-  std::map<std::string, Duration> fetch_times_;
-  std::size_t open_fetches_ = 0;
-  bool is_active_ = false;
-  Handle timer_;
+  Executor& executor_;
+  const HubList& list_;
+  Rows& rows_;
+  Fetcher& fetcher_;
+  /// The entries whose copies are behind, and those that lack a whole one, unless they have failed.
+  std::set<std::string> behind_;
+  std::set<std::string> missing_;
+  std::map<std::string, Error> failures_;
+  std::set<std::string> fetching_;
+  bool is_confirmed_ = false;
+  Handle retry_;
   CallbackScope scope_;
 };
 

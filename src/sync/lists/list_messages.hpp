@@ -1,4 +1,4 @@
-// The messages of live lists, as a syncer writes and reads them.
+// Reads the messages of live lists.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +10,12 @@
 
 namespace syncline::sync {
 
-/// Whether only a host with queries can serve such a list.
-bool is_query(const WatchListOptions& options);
-/// Returns the options of a query, as query::Query::parse() reads them.
-Value query_options(const WatchListOptions& options);
-/// Returns the limit that a list begins with. That of a kept list has another default.
-std::uint64_t limit_of(const WatchListOptions& options);
-/// Returns the request that opens a list, with the members of `further` among its options.
-bus::WatchList watch_request(std::uint64_t list, const std::string& glob,
-                             const WatchListOptions& options, const Value& further);
+struct HubEntry : ListEntry {
+  /// Its version, if the hub is one without stamps. Empty if the entry has neither.
+  std::string stamp;
+};
 
-ListEntry entry_from(const bus::Entry& listed);
-/// The inverse, without the excerpt.
-Value listed_form(const ListEntry& entry);
+HubEntry entry_from(const bus::Entry& listed);
 /// Whether `change` has the whole page.
 bool is_whole(const bus::ListChanged& change);
 std::optional<std::uint64_t> total_in(const bus::ListChanged& change);

@@ -1,19 +1,16 @@
-// WatchedLists: a syncer's live lists. It applies the host's changes to them, and asks for each
-// again on a new connection.
+// WatchedLists: a syncer's lists. It opens and reads them, and brings all of them up to date in the
+// same turn.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
-#include <utility>
 
-#include "base/callback_scope.hpp"
-#include "sync/lists/local_list.hpp"
-#include "sync/lists/watched_list.hpp"
-#include "sync/requests.hpp"
+#include "sync/lists/list_sources.hpp"
+#include "sync/offline/local_work.hpp"
 
 namespace syncline::sync {
 
@@ -23,66 +20,70 @@ class WatchedLists {
   using Opened = std::function<void(Result<std::shared_ptr<WatchedList>>)>;
 
   /// `work` must outlive it.
-  WatchedLists(Executor& executor, LocalWork& work) : executor_(executor), work_(work) {}
+  WatchedLists(Executor& executor, LocalWork& work);
 
   /// Calls `done` with the first page. Errors: kMalformed, and the host's.
   void open(const std::string& glob, const WatchListOptions& options, Opened done);
-  /// The same for a list that ends with that page.
-  void read(const std::string& glob, const WatchListOptions& options,
-            std::function<void(Result<ListResult>)> done);
+  /// The same for a list that ends with that page. Offline, it answers only a covered query.
+  void read(const std::string& glob, const WatchListOptions& options, Done<ListResult> done);
   /// Returns an empty list at once, which changes with its first page or error. Error: kMalformed.
   Result<std::shared_ptr<WatchedList>> follow(const std::string& glob,
                                               const WatchListOptions& options);
   /// Deletes a stored list, unless it is open, with the copies that only it has kept.
   void forget(const std::string& glob, const WatchListOptions& options, Finished done);
 
-  void on_up();
-  void on_down(const Error& why);
-  /// Returns false unless `body` is for a list.
-  bool receive(const bus::Body& body);
+  ListSources& sources() { return sources_; }
   /// Ends all lists, and calls none of their observers.
   void close(const Error& why);
 
  private:
   struct Open {
-    std::string glob;
-    WatchListOptions options;
-    std::weak_ptr<WatchedList> list = {};
-    /// Null if the host is in this process.
-    std::unique_ptr<LocalList> local = {};
-    /// Whether it is asked for again after a failure, and on each connection.
-    bool is_started = false;
+    Open(ListSelector selector, Rows& rows, const std::shared_ptr<WatchedList>& shown)
+        : list(shown),
+          view(std::move(selector), rows, *shown),
+          selecting(rows.add_selector(view.selector())) {}
+
+    std::weak_ptr<WatchedList> list;
+    ListView view;
+    Handle selecting;
     /// Set while a caller waits for the first page, which holds the list meanwhile.
     Finished first = {};
-    Handle retry = {};
+    Handle probe = {};
   };
+  /// It is called after each update, until it returns true.
+  using Wait = std::function<bool()>;
 
-  static Result<std::shared_ptr<WatchedList>> make_list(const WatchListOptions& options);
-  /// These two return null if the list is closed.
-  Open* find_open(std::uint64_t number);
-  std::shared_ptr<WatchedList> find(std::uint64_t number);
+  Result<ListSelector> parse(const std::string& glob, const WatchListOptions& options) const;
   /// Adds a list under the number `last_list_`.
-  Result<std::shared_ptr<WatchedList>> add(const std::string& glob, WatchListOptions options);
-  void unwatch(std::uint64_t number);
-  /// Reads what the device has of the list, and then starts it.
-  void load(std::uint64_t number);
-  void start(std::uint64_t number);
-  void start_without_page(std::uint64_t number);
-  /// Applies the answer to the open list.
-  void ask_page(std::uint64_t number, Repeat repeat, bool resizes, Resized done);
+  Result<std::shared_ptr<WatchedList>> add(const std::string& glob,
+                                           const WatchListOptions& options);
+  /// Returns null if the list is closed.
+  Open* find(std::uint64_t number);
+  void prepare(std::uint64_t number);
+  /// Finds a dead connection while the list waits for its first page.
+  void probe_later(Open& open);
+  /// Whether the view has the hub's page, or may show what the device knows in its place.
+  bool can_start(const Open& open);
   void set_limit(std::uint64_t number, std::uint64_t limit, const Resized& done);
-  void apply(std::uint64_t number, const bus::ListChanged& change, const HubPage::Rows& had = {});
-  void show(std::uint64_t number);
-  void reopen(std::uint64_t number);
-  void fail(std::uint64_t number, const Error& why);
+  void unwatch(std::uint64_t number);
+  void update_soon();
+  void update();
+  void wait(Wait until);
+
+  void read_at_hub(ListSelector selector, Done<ListResult> done);
+  /// Calls back when the device's copies have all that the hub's entries show.
+  void catch_up_with(const std::vector<HubEntry>& entries, const Paths& paths, Finished done);
 
   Executor& executor_;
   LocalWork& work_;
+  const LocalPorts& ports_;
+  Rows& rows_;
+  Fetcher fetcher_;
+  ListSources sources_;
   std::map<std::uint64_t, Open> open_;
   std::uint64_t last_list_ = 0;
-  bool is_up_ = false;
-  /// Why the last connection or attempt has ended.
-  std::optional<Error> down_;
+  std::list<Wait> waits_;
+  bool is_update_posted_ = false;
   CallbackScope scope_;
 };
 

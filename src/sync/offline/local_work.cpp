@@ -14,25 +14,27 @@ LocalWork::LocalWork(LocalPorts ports, Transfers& transfers)
       requests_(ports_, store_,
                 {.on_deleted =
                      [this](const std::string& url, bool is_spared) {
-                       is_spared ? copies_.forget(url)
-                                 : copies_.touch(url, LocalCopies::Change::kGone);
+                       if (!is_spared) copy_rows_.on_deleted(url);
                      },
-                 .on_changed = [this](const std::string& url) { copies_.touch(url); }}),
+                 .on_changed = [this](const std::string& url) { copy_rows_.touch(url); }}),
       attachments_(ports_, store_, requests_, transfers),
-      copies_(ports_, requests_),
-      lists_(ports_.storage) {}
+      rows_(ports_, requests_),
+      copy_rows_(ports_, rows_) {}
 
 void LocalWork::read(Finished done) {
   store_.read([this, done = std::move(done)](const Result<void>& requests) {
-    if (!requests.ok()) return done(requests);
-    copies_.read(
-        [this, done](const Result<void>& notes) { notes.ok() ? lists_.read(done) : done(notes); });
+    requests.ok() ? rows_.read(done) : done(requests);
   });
+}
+
+void LocalWork::save(Finished done) {
+  // Rows are only a cache, so a failure to write them fails no call.
+  rows_.stored().await_writes([this, done = std::move(done)] { store_.save(done); });
 }
 
 void LocalWork::close(const Error& why) {
   scope_.close();
-  copies_.close();
+  copy_rows_.close();
   attachments_.close(why);
   requests_.close(why);
   for (const auto& [number, done] : std::exchange(open_calls_, {})) done(why);
@@ -65,7 +67,7 @@ void LocalWork::remove(const std::string& url, std::function<void(Finished)> at_
   const auto answered = scope_.bind([=, this](const Result<void>& removed) {
     if (removed.ok()) {
       requests_.cancel_if(url, [](const StoredRequest& request) { return !request.rejection; });
-      copies_.touch(url, LocalCopies::Change::kGone);
+      copy_rows_.on_deleted(url);
       return finish({});
     }
     const Code code = removed.error().code();
@@ -100,12 +102,11 @@ void LocalWork::find_target(const std::string& url,
   const auto with_facts = [this, url, done = std::move(done)](const Facts& facts) {
     // The object at that URL is not the one that a create() has made.
     if (facts.creation && !facts.creation->merges()) return done({});
-    const auto target = std::make_shared<StoredRequest::Target>();
-    target->base = bus::base_of(facts.incarnation);
-    const auto visit = [url, target](const RecordTable& list) {
-      if (target->created_ms == 0) target->created_ms = number_in(list.get(url), "created_ms");
-    };
-    lists_.visit(false, visit, scope_.bind([target, done](const Result<void>&) { done(*target); }));
+    StoredRequest::Target target;
+    target.base = bus::base_of(facts.incarnation);
+    if (const Row* const row = rows_.listed(url); row != nullptr && !row->is_new)
+      target.created_ms = number_in(row->about, "created_ms");
+    done(std::move(target));
   };
   if (const auto replica = ports_.copies.replica(url)) return with_facts(replica->facts());
   if (!ports_.copies.is_closed(url)) return with_facts({});
@@ -118,45 +119,11 @@ void LocalWork::find_target(const std::string& url,
 
 void LocalWork::on_ended(const Replica& replica) {
   requests_.on_ended(replica);
-  if (replica.awaits_upgrade()) return;
-  const Error& why = *replica.ended();
-  copies_.forget(replica.url());
-  if (why.code() == Code::kGone || why.code() == Code::kDenied)
-    copies_.touch(replica.url(), LocalCopies::Change::kGone);
+  if (!replica.awaits_upgrade()) copy_rows_.on_ended(replica);
 }
 
 void LocalWork::forget(const std::string& url) {
   requests_.cancel_if(url, [](const StoredRequest&) { return true; });
-}
-
-void LocalWork::forget_list(const std::string& key, Finished done) {
-  lists_.remove(key, [this, done = until_closed(std::move(done))](const Result<void>& removed) {
-    removed.ok() ? sweep(done) : done(removed);
-  });
-}
-
-void LocalWork::sweep(Finished done) {
-  const auto unkept = std::make_shared<std::set<std::string>>();
-  for (const auto& [url, note] : copies_.notes())
-    if (note.is_cache) unkept->insert(url);
-  if (unkept->empty()) return done({});
-  const auto visit = [unkept](const RecordTable& list) {
-    std::erase_if(*unkept, [&](const std::string& url) { return list.rows().contains(url); });
-  };
-  const auto evict = [this, unkept, done = std::move(done)](const Result<void>& visited) {
-    const auto left = std::make_shared<std::size_t>(1);
-    const Finished erased = [left, done, visited](const Result<void>&) {
-      if (--*left == 0) done(visited);
-    };
-    for (const std::string& url : visited.ok() ? *unkept : std::set<std::string>()) {
-      if (!ports_.copies.is_closed(url) || requests_.has_deletion(url)) continue;
-      ++*left;
-      // The program may open it while it is being read.
-      ports_.copies.erase(url, erased, [this, url] { return copies_.note(url).is_cache; });
-    }
-    erased({});
-  };
-  lists_.visit(true, visit, scope_.bind(evict));
 }
 
 }  // namespace syncline::sync

@@ -33,7 +33,8 @@ void RecordTable::read(Finished done) {
 }
 
 Result<void> RecordTable::decode(const storage::Stored& stored) {
-  if (!stored.head.empty() && stored.head.front() > kLocalFormat)
+  if (!stored.head.empty()) stored_format_ = stored.head.front();
+  if (stored_format_ > format_)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
   for (const storage::Record& record : stored.tail) {
@@ -118,7 +119,7 @@ std::vector<storage::Record> RecordTable::take_records() {
                        .seq = seq_,
                        .kind = storage::RecordKind::kReset,
                        .author = {},
-                       .bytes = {kLocalFormat}});
+                       .bytes = {format_}});
     for (const auto& [name, bytes] : rows_) write(name);
   } else {
     for (const std::string& name : changed) write(name);

@@ -36,8 +36,9 @@ class RecordTable {
  public:
   using Rows = std::map<std::string, Bytes>;
 
-  RecordTable(JournalPorts ports, std::string key)
-      : ports_(std::move(ports)), key_(std::move(key)) {}
+  /// `format` is the head that it writes, and the newest one that it reads.
+  RecordTable(JournalPorts ports, std::string key, std::uint8_t format = kLocalFormat)
+      : ports_(std::move(ports)), key_(std::move(key)), format_(format) {}
   ~RecordTable() { commit(); }
   RecordTable(const RecordTable&) = delete;
   RecordTable& operator=(const RecordTable&) = delete;
@@ -46,6 +47,9 @@ class RecordTable {
   /// newer format. REQUIRES: no change was made.
   void read(Finished done);
   bool was_damaged() const { return was_damaged_; }
+  /// The head that read() has found, or 0.
+  std::uint8_t stored_format() const { return stored_format_; }
+  const std::string& key() const { return key_; }
 
   const Rows& rows() const { return rows_; }
   /// Returns null if there is no such row.
@@ -59,6 +63,7 @@ class RecordTable {
   void commit();
   /// Calls back, in a later turn, when the changes so far are durable or could not be stored.
   void save(Finished done);
+  bool is_saved() const { return changed_.empty() && open_appends_ == 0 && !is_behind_; }
 
  private:
   Result<void> decode(const storage::Stored& stored);
@@ -68,6 +73,8 @@ class RecordTable {
 
   const JournalPorts ports_;
   const std::string key_;
+  const std::uint8_t format_;
+  std::uint8_t stored_format_ = 0;
   Rows rows_;
   std::set<std::string> changed_;
   std::size_t row_bytes_ = 0;

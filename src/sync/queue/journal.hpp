@@ -50,6 +50,8 @@ class Journal : public std::enable_shared_from_this<Journal> {
 
   const std::string& url() const { return url_; }
   const Facts& facts() const { return facts_; }
+  /// The number of its last entry, which each change of the content raises.
+  std::uint64_t seq() const { return seq_; }
   /// Whether it holds a copy, and not only the rejected edits of one that has ended.
   bool has_copy() const { return known_ && facts_.followed; }
 

@@ -8,6 +8,7 @@
 // local edits can always be told: conflicts are judged against it.
 #pragma once
 
+#include <charconv>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -25,8 +26,11 @@
 
 namespace syncline::sync {
 
-/// The prefix of a nonce from Copies::open(). It is not part of base64.
+/// The prefix of a nonce from Copies::open(), and that of an object which the hub has listed. A
+/// nonce ends with the time of its creation, behind the last of these. None is part of base64.
 inline constexpr const char* kMergingNonce = "open:";
+inline constexpr const char* kListedNonce = "open:listed:";
+inline constexpr char kNonceTime = '@';
 
 /// A create that no room has confirmed: sent again, as it is, until one answers. Its first state is
 /// Kept::first.
@@ -40,6 +44,15 @@ struct Creation {
 
   /// Whether it came from open().
   bool merges() const { return nonce.starts_with(kMergingNonce); }
+  /// Whether it only stands in for an object that the hub had, and so is never sent.
+  bool must_exist() const { return nonce.starts_with(kListedNonce); }
+  /// By the device's clock; 0 if 0.7 has made it.
+  std::int64_t time_ms() const {
+    std::int64_t time = 0;
+    if (const std::size_t at = nonce.rfind(kNonceTime); at != std::string::npos)
+      std::from_chars(nonce.data() + at + 1, nonce.data() + nonce.size(), time);
+    return time;
+  }
 
   friend bool operator==(const Creation&, const Creation&) = default;
 };

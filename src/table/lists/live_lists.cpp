@@ -97,8 +97,6 @@ std::vector<LiveLists::ListId> LiveLists::lists_of(const bus::Address& session) 
 }
 
 Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& request) const {
-  if (ports_.replicator != nullptr)
-    return Error(Code::kMalformed, "unsupported", "a peer has no live lists: they need a hub");
   SYNCLINE_TRY_ASSIGN(glob, list_glob(request.glob));
   SYNCLINE_TRY_ASSIGN(after, list_start(request.after));
   request.glob = std::move(glob);

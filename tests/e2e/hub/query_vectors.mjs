@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { includes } from "../../../clients/js/dist/query/coverage.js";
 import { fold } from "../../../clients/js/dist/query/folding.js";
 import { sorted } from "../../../clients/js/dist/query/order.js";
 import { Search } from "../../../clients/js/dist/query/search.js";
@@ -20,6 +21,11 @@ test("order", () => {
 
 test("searches", () => {
   for (const [search, texts, isFound] of vectors.searches) assert.equal(Search.of(search, [])?.finds({ texts }) ?? true, isFound, search);
+});
+
+test("coverage", () => {
+  const scope = (given) => ({ glob: "", after: "", where: {}, ...given });
+  for (const [kept, query, isIncluded] of vectors.coverage) assert.equal(includes(scope(kept), scope(query)), isIncluded, JSON.stringify([kept, query]));
 });
 
 test("conditions", () => {

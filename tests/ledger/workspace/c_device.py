@@ -22,7 +22,7 @@ class Device:
             self.list = state
             listed.set()
 
-        wanted = {"only": ["/title"], "keep": True}
+        wanted = {"only": ["/title", "/done"], "keep": True}
         handles.new(
             "watch_list", self.syncer, start["glob"], wanted, handles.callback(show)
         )
@@ -37,6 +37,9 @@ class Device:
             case "list":
                 titles = [entry["value"].get("title") for entry in self.list["entries"]]
                 return {"titles": titles, "kept": self.list["kept"]}
+            case "done":
+                values = {one["url"]: one["value"] for one in self.list["entries"]}
+                return values.get(url, {}).get("done")
             case "create":
                 initial = {"title": more["title"]}
                 request(

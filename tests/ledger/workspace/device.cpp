@@ -30,13 +30,15 @@ class Device {
       : syncer_(options_of(start)),
         // In place of the log's warnings.
         rejections_(syncer_.on_rejected([](const std::string&, const syncline::Error&) {})),
-        list_(
-            syncer_.watch_list(start["glob"].as<std::string>(), {.only = {"/title"}, .keep = true})
-                .get()) {}
+        list_(syncer_
+                  .watch_list(start["glob"].as<std::string>(),
+                              {.only = {"/title", "/done"}, .keep = true})
+                  .get()) {}
 
   Value perform(const std::string& op, const Value& request) {
     const auto url = [&] { return request["url"].as<std::string>(); };
     if (op == "list") return list();
+    if (op == "done") return is_done(url());
     if (op == "rejected") return rejected();
     if (op == "attach") return syncer_.subscribe(url()).get().attach(content_of(request)).get();
     if (op == "create")
@@ -70,6 +72,13 @@ class Device {
     Value::Array titles;
     for (const syncline::ListEntry& entry : list_.entries()) titles.push_back(entry.value["title"]);
     return Value{{"titles", titles}, {"kept", list_.kept()}};
+  }
+
+  /// As the list shows it, or null.
+  Value is_done(const std::string& url) const {
+    for (const syncline::ListEntry& entry : list_.entries())
+      if (entry.url == url && entry.value.find("done") != nullptr) return entry.value["done"];
+    return {};
   }
 
   Value rejected() {

@@ -12,7 +12,7 @@ class Device:
         self.syncer = syncline.Syncer(
             data_key=bytes(32) if encrypts else None, **options
         )
-        self.list = self.syncer.watch_list(glob, only=["/title"], keep=True)
+        self.list = self.syncer.watch_list(glob, only=["/title", "/done"], keep=True)
 
     def perform(self, op, url=None, token=None, **more):
         syncer = self.syncer
@@ -20,6 +20,9 @@ class Device:
             case "list":
                 titles = [entry.value.get("title") for entry in self.list.entries]
                 return {"titles": titles, "kept": self.list.kept}
+            case "done":
+                values = {entry.url: entry.value for entry in self.list.entries}
+                return values.get(url, {}).get("done")
             case "create":
                 syncer.create(url, {"title": more["title"]}, access=more["access"])
                 syncer.save()

@@ -92,8 +92,6 @@ class Tab {
 
 /** Up to two tabs on one storage. The first gets the requests. */
 export class BrowserDevice {
-  /** It also answers "done", with that value of an entry of its list. */
-  showsDone = true;
   #disk = new Disk();
   #tabs = [];
 

@@ -53,7 +53,7 @@ export class WorkspaceRun {
     const name = chance.weighted([
       [6, "attach"], [3, "edit"], [2, "create"], [3, "remove"], [2, "close"], [1, "cancel"],
       [4, "goOffline"], [2, "goOnline"], [2, "pause"], [3, "kill"], [2, "switchTab"], [1, "signOut"], [1, "audit"],
-      [2, "revoke"], [1, "grant"], [1, "deleteAtHub"], [1, "replaceAtHub"], [this.device.showsDone ? 2 : 0, "writeAfterRead"],
+      [2, "revoke"], [1, "grant"], [1, "deleteAtHub"], [1, "replaceAtHub"], [2, "writeAfterRead"],
     ]);
     const card = chance.pick(this.cards);
     this.script.push(`${name} ${card.url.split("/").at(-1)}`);

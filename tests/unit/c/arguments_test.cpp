@@ -88,6 +88,9 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(watch_list, "hrorr", ann, "**", "{}", callback, &listener);
   SPOIL(open, "hr.o.r", ann, kUrl, "{}", "{}", nullptr, &object);
   SPOIL(subscribe, "hro.r", ann, kUrl, "{}", nullptr, &object);
+  SPOIL(
+      change, "hjr..", ann, "[]", +[](void*, const char*, syncline_object*) { return 0; }, nullptr,
+      nullptr);
   SPOIL(unsubscribe, "hr.", ann, kUrl, nullptr);
   SPOIL(forget, "hr.", ann, kUrl, nullptr);
   SPOIL(flush, "h.", ann, nullptr);

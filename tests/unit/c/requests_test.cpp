@@ -33,11 +33,49 @@ TEST_F(CApi, AListIsReadOnceOrWatched) {
   EXPECT_EQ(next(list)["entries"][0]["value"], R"({"title": "Plan"})"_json);
   ok(syncline_set, board, "/title", R"("Done")");
   EXPECT_EQ(next(list), R"({"entries": [], "more": false, "total": 0, "error": null,
-                            "confirmed": true, "kept": 0})"_json);
+                            "confirmed": true, "complete": true, "kept": 0})"_json);
   syncline_release(std::exchange(host, nullptr));
   list.then = [&list] { list.stop(); };
   EXPECT_EQ(next(list)["error"]["code"], 503);
   EXPECT_EQ(list.drops, 2);
+}
+
+TEST_F(CApi, AChangeReportsItsFailuresAndAListItsSteps) {
+  Recorder& list = recorder();
+  ok(syncline_watch_list, bob, "**", R"({"only": ["/title"], "diff": true})", &list.callback,
+     &list.listener);
+  EXPECT_EQ(next(list)["diff"][0]["type"], "added");
+  const auto rename = +[](void* result, const char*, syncline_object* object) {
+    ok(syncline_set, object, "/title", R"("Done")");
+    return *static_cast<int*>(result);
+  };
+  const std::string urls = Json::array({kUrl, "comm://example.org/none"}).dump();
+  int result = 1;
+  EXPECT_EQ(ok(syncline_change, bob, urls.c_str(), rename, &result, nullptr)[0]["error"]["reason"],
+            "rolled_back");
+  EXPECT_EQ(ok(syncline_get, copy, "/title"), "Plan");
+  result = 0;
+  const Json failures = ok(syncline_change, bob, urls.c_str(), rename, &result, nullptr);
+  ASSERT_EQ(failures.size(), 1U);
+  EXPECT_EQ(failures[0]["error"]["code"], 404);
+  ASSERT_EQ(list.last["diff"].size(), 1U);
+  const Json step = list.last["diff"][0];
+  EXPECT_EQ(Json({step["type"], step["from"], step["to"], step["entry"]["value"]["title"]}),
+            Json({"changed", 0, 0, "Done"}));
+}
+
+TEST_F(CApi, AHeldObjectEndsWithItsLastHandle) {
+  syncline_object* first = nullptr;
+  syncline_object* second = nullptr;
+  for (syncline_object** const held : {&first, &second})
+    ok(syncline_subscribe, bob, kUrl, R"({"hold": true})", nullptr, held);
+  ok(syncline_unsubscribe, bob, kUrl, nullptr);
+  syncline_release(first);
+  ok(syncline_set, second, "/title", R"("Done")");
+  syncline_release(second);
+  while (!asks(0, bob, nullptr, "objects").empty()) asks(0, bob, nullptr, "flush");
+  asks(0, ann, nullptr, "catch_up", {{"url", kUrl}});
+  EXPECT_EQ(ok(syncline_get, board, "/title"), "Done");
 }
 
 TEST_F(CApi, AWipeEmptiesAWatchedList) {
@@ -220,6 +258,24 @@ TEST_F(CApi, AWriteBackKeepsTheKindsOfValuesThatHaveMovedOrChanged) {
   ok(syncline_flush, ann, nullptr);
   asks(0, bob, copy, "catch_up");
   EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
+}
+
+TEST_F(CApi, ARoundedIntegerIsRestoredOrRejected) {
+  const Json exact = R"({"a": 1152921504606846977, "b": 1152921504606846978,
+      "one": {"serial": 2305843009213693955},
+      "rows": [{"id": 4611686018427387905}, {"id": 4611686018427387906}]})"_json;
+  ok(syncline_set, board, "/x", exact.dump().c_str());
+  Json plain = ok(syncline_get, board, "/x");
+  for (const char* const place : {"/a", "/b", "/one/serial"})
+    plain[Json::json_pointer(place)] = plain[Json::json_pointer(place)].get<double>();
+  ok(syncline_set, board, "/x", plain.dump().c_str());
+  ok(syncline_set, board, "/moved", plain["one"].dump().c_str());
+  EXPECT_EQ(ok(syncline_get, board, "/moved").dump(), exact["one"].dump());
+
+  const Json second = {{"id", exact["rows"][1]["id"].get<double>()}};
+  gives(400, syncline_set, board, "/x/rows", Json::array({second}).dump().c_str());
+  gives(400, syncline_set, board, "/moved", second.dump().c_str());
+  EXPECT_EQ(ok(syncline_get, board, "/x").dump(), exact.dump());
 }
 
 TEST_F(CApi, ARecordKeepsItsKindsInAnotherPlace) {

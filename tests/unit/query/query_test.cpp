@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "encoding/utf16.hpp"
+#include "query/coverage.hpp"
 #include "query/folding.hpp"
 #include "query/tuning.hpp"
 #include "support/source_path.hpp"
@@ -73,6 +74,17 @@ TEST(QueryVectors, Searches) {
     EXPECT_EQ(finds(vector[0].string(), vector[1].as<std::vector<std::string>>()),
               vector[2].as<bool>())
         << vector;
+}
+
+TEST(QueryVectors, Coverage) {
+  const auto scope_of = [](const Value& given) {
+    const auto member = [&](const char* name, const Value& otherwise) {
+      return given.find(name) != nullptr ? given[name] : otherwise;
+    };
+    return Scope{member("glob", "").string(), member("after", "").string(), member("where", {})};
+  };
+  for (const Value& vector : vectors("coverage"))
+    EXPECT_EQ(includes(scope_of(vector[0]), scope_of(vector[1])), vector[2].as<bool>()) << vector;
 }
 
 TEST(Search, FindsAWordAtEveryOffset) {

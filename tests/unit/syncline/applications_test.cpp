@@ -105,7 +105,6 @@ TEST(Files, TheCallsFailWithoutAHub) {
   const DataObject album = peer.create("peer://self/album").get();
   const Value photo = album.upload({1}).get();
   EXPECT_EQ(reason([&] { album.file_url(photo).get(); }), "unsupported");
-  EXPECT_EQ(reason([&] { peer.watch_list("**").get(); }), "unsupported");
 }
 
 TEST(LiveLists, AListFollowsUntilItIsClosed) {

@@ -1,4 +1,4 @@
-// Decides whether a kept list has every object that a query can match.
+// Decides whether a kept list has every object that a query can match. It equals src/query/coverage.cpp.
 import { equalityDeep } from "lib0/function";
 import { matchesGlob } from "../protocol/rules.js";
 import { compareUrls } from "./order.js";

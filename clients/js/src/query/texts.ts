@@ -1,4 +1,4 @@
-// The texts of a document that a search reads. It equals src/room/lists/searched_texts.cpp.
+// The texts of a document that a search reads. It equals src/query/searched_texts.cpp.
 import * as Y from "yjs";
 import { isMap } from "./order.js";
 

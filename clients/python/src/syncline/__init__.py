@@ -33,7 +33,8 @@ from ._errors import (
     UnavailableError,
 )
 from ._errors import make_error as _make_error
-from ._lists import ListEntry, ListResult, LiveList
+from ._holds import ChangeFailure, Hold
+from ._lists import EntryChange, ListEntry, ListResult, LiveList
 from ._object import DataObject
 from ._observing import ChangeStream
 from ._peers import (
@@ -80,6 +81,7 @@ __all__ = [
     "AsyncSyncer",
     "Call",
     "Change",
+    "ChangeFailure",
     "ChangeStream",
     "Compacted",
     "Conflict",
@@ -90,11 +92,13 @@ __all__ = [
     "Declined",
     "DeniedError",
     "Edited",
+    "EntryChange",
     "Error",
     "Event",
     "FoundedObject",
     "GoneError",
     "History",
+    "Hold",
     "InternalError",
     "Invitation",
     "Kick",

@@ -151,4 +151,7 @@ class AsyncSyncer(Calls, Awaiting):
                 timer.cancel()
         if not running.is_ready():
             raise self._timed_out(request, timeout, was_sent=not self._withdraw(request, running))
-        return request.convert(running.result())
+        result = request.convert(running.result())
+        if request.then is not None:
+            await self._perform(request.then)
+        return result

@@ -1,7 +1,7 @@
 """The calls that Syncer and AsyncSyncer share. Their contracts are those of the C++ Syncer."""
 
 import inspect
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -9,6 +9,7 @@ from . import _native
 from ._connection import Connection
 from ._dispatch import Subscription, log
 from ._errors import DeniedError, Error, InternalError, UnavailableError, make_error
+from ._holds import ChangeFailure, Hold, Outcome, change_each
 from ._lists import ListResult, LiveList, list_result_of
 from ._object import DataObject, Editor, Format, editor_text
 from ._records import (
@@ -133,6 +134,44 @@ class Calls(Connection):
         return Request("subscribe", timeout, {"url": url, "only": only})
 
     @request
+    def hold(
+        self, url: str, *, only: Sequence[str] | None = None, timeout: float | None = None
+    ) -> Request[Hold]:
+        """As `subscribe`, but it counts, so that several parts of a program can share an object.
+
+        The copy has the paths of all its holders, and ends once it is neither held nor subscribed.
+        `with syncer.hold(url) as order:` gives the object, and releases it after the block.
+        """
+        arguments = {"url": url, "only": only}
+        return Request("hold", timeout, arguments, lambda held: Hold(self._dispatcher, held[0]))
+
+    @request
+    def change(
+        self,
+        urls: str | Iterable[str],
+        function: Callable[[DataObject], object],
+        *,
+        timeout: float | None = None,
+    ) -> Request[list[ChangeFailure]]:
+        """Opens each object if it is closed, runs `function` on it as one transaction, and closes it.
+
+        With a data file this works offline, and returns when the edits are saved. The hub accepts or
+        rejects each separately. One URL raises its failure. For several, it returns the objects
+        that have failed, such as those without a copy while offline; the others are changed.
+        """
+        if not callable(function) or inspect.iscoroutinefunction(function):
+            raise TypeError("change() takes a function that is not async: it runs as a transaction")
+
+        def run(outcomes: list[Outcome]) -> list[ChangeFailure]:
+            failures = change_each(self._dispatcher, outcomes, function)
+            if failures and isinstance(urls, str):
+                raise failures[0].error
+            return failures
+
+        arguments = {"urls": [urls] if isinstance(urls, str) else list(urls)}
+        return Request("change", timeout, arguments, run, then=Request("finish_change", timeout))
+
+    @request
     def unsubscribe(
         self, url: str, *, keep: bool | None = None, timeout: float | None = None
     ) -> Request[None]:
@@ -183,7 +222,7 @@ class Calls(Connection):
 
         Each entry has the values at the paths `only`. The page begins behind the URL `after`. The
         other options filter, sort, search and count it (docs/reference/queries.md). With `keep`, the
-        data file keeps a current copy of each entry, and a `limit` of 1,000 stands for 10,000.
+        data file keeps a current copy of each entry, and a `limit` of 1,000 stands for all matches.
         """
         page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
         query = {"where": where, "order": order, "search": search, "search_in": search_in}
@@ -206,7 +245,7 @@ class Calls(Connection):
         versions: bool = False,
         timeout: float | None = None,
     ) -> Request[ListResult]:
-        """As `watch_list`, but it returns the page once."""
+        """As `watch_list`, but it returns the page once. Offline, a kept list must cover it."""
         page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
         query = {"where": where, "order": order, "search": search, "search_in": search_in}
         arguments = {**page, **query, "versions": versions, "keep": False}

@@ -2,10 +2,10 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
 from . import _native
-from ._dispatch import Dispatcher, Subscription
+from ._dispatch import Dispatcher, Receiver, Subscription
 from ._errors import Error, UnavailableError, error_or_none
 from ._requests import Request
 
@@ -45,12 +45,31 @@ class ListResult:
     total: int | None
 
 
+@dataclass(frozen=True, slots=True)
+class EntryChange:
+    """One step of a list's change: "removed" deletes at `from_`, "added" inserts at `to`.
+
+    "changed" does both.
+    """
+
+    type: Literal["added", "removed", "changed"]
+    entry: ListEntry
+    from_: int | None
+    to: int | None
+
+
+def _entry_of(one: dict[str, Any]) -> ListEntry:
+    error = error_or_none(one["error"])
+    return ListEntry(one["url"], one["about"], one["value"], error, one["excerpt"])
+
+
 def _entries_of(listed: list[dict[str, Any]]) -> list[ListEntry]:
+    return [_entry_of(one) for one in listed]
+
+
+def _steps_of(steps: list[dict[str, Any]]) -> list[EntryChange]:
     return [
-        ListEntry(
-            one["url"], one["about"], one["value"], error_or_none(one["error"]), one["excerpt"]
-        )
-        for one in listed
+        EntryChange(one["type"], _entry_of(one["entry"]), one["from"], one["to"]) for one in steps
     ]
 
 
@@ -92,6 +111,11 @@ class LiveList:
         return self._native.confirmed()
 
     @property
+    def complete(self) -> bool:
+        """Whether it shows all matches of its page: it is confirmed, or a kept list covers it."""
+        return self._native.complete()
+
+    @property
     def kept(self) -> int:
         """With the option `keep`: the number of entries whose stored copy is current."""
         return self._native.kept()
@@ -117,11 +141,33 @@ class LiveList:
         return perform(Request(name, timeout, {"list": self._native, **arguments}))
 
     def observe(self, callback: Callable[[list[ListEntry]], object]) -> Subscription:
-        """Calls `callback` with the entries after one of the list's properties has changed."""
-        self._dispatcher.check_callback(callback)
-        subscription = self._dispatcher.register(
-            lambda listed, _: callback(_entries_of(listed)), self._native.observe
+        """Calls `callback` with the entries after one of the list's properties has changed.
+
+        An entry that has not changed is the same object in each call, so do not modify it.
+        """
+        entries: list[ListEntry] = []
+
+        def receive(steps: list[dict[str, Any]] | None, _: None) -> object:
+            if steps is None:
+                return callback(list(entries))
+            for step in _steps_of(steps):
+                if step.from_ is not None:
+                    del entries[step.from_]
+                if step.to is not None:
+                    entries.insert(step.to, step.entry)
+            return None
+
+        return self._register(callback, receive)
+
+    def observe_diff(self, callback: Callable[[list[EntryChange]], object]) -> Subscription:
+        """Calls `callback` with the steps of each change, in order. The first call adds all entries."""
+        return self._register(
+            callback, lambda steps, _: None if steps is None else callback(_steps_of(steps))
         )
+
+    def _register(self, callback: object, receiver: Receiver) -> Subscription:
+        self._dispatcher.check_callback(callback)
+        subscription = self._dispatcher.register(receiver, self._native.observe)
         self._observers.append(subscription)
         return subscription
 

@@ -33,6 +33,8 @@ class Request(Generic[_Result_co]):
     cancel: threading.Event | None = None
     # Makes the request that removes a result which arrives after the caller has given up.
     undo: "Callable[[Any], Request[Any]] | None" = None
+    # The request that follows `convert`, before its result is returned.
+    then: "Request[Any] | None" = None
 
 
 class Blocking:

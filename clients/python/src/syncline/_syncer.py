@@ -138,4 +138,7 @@ class Syncer(Calls, Blocking):
         self._deliver_arrived()
         if not is_done:
             raise self._timed_out(request, timeout, was_sent)
-        return request.convert(running.result())
+        result = request.convert(running.result())
+        if request.then is not None:
+            self._perform(request.then)
+        return result

@@ -128,9 +128,7 @@ export class View {
     if (hubList.isFollowing && !isMember && !rows.ahead.has(url)) return null;
     if (this.errorOf(row))
       return rows.work.isLeaving(url) ? null : rankWith(url, this.request.isQuery ? null : []);
-    if (!this.matches(row) || rows.work.isLeaving(url)) return null;
-    // The kept list that covers this one is still fetching the object.
-    if (isConfirmed && !this.isAsked && !row.copy && !knows(row, selector.paths)) return null;
+    if (!this.matches(row) || !knows(row, selector.paths) || rows.work.isLeaving(url)) return null;
     const { search } = selector;
     if (
       search &&
