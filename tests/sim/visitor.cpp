@@ -151,7 +151,7 @@ void Visitor::on_ended(const Error& why) {
   node_.world().trace([&] { return node_.name() + ": ended: " + why.message(); });
   ended_ = true;
   ++endings_;
-  if (options_.keeps && removals_ > 0 && why.code() == Code::kGone) written_.clear();
+  if (removals_ > 0 && why.code() == Code::kGone) written_.clear();
   if (why.code() == Code::kDenied) check_refusal(0, why);
 }
 
@@ -328,6 +328,8 @@ std::string Visitor::differences(const storage::Contents& disk) const {
       return who + " has not heard the no of " + no.by;
   }
   if (!follows()) return copy_ && !ended_ ? who + " was not told that its copy has ended" : "";
+  // A stored deletion has ended the object. The hub has rejected it, so the copy stays, closed.
+  if ((!copy_ || copy_->ended()) && syncer_.copies().is_closed(url_)) return {};
   // What a hub has lost with an old backup, a data file keeps.
   if (state.life == 0 && options_.keeps) return {};
   if (!state.lets_in(me_)) return who + " follows what is deleted, or closed to it";
