@@ -60,8 +60,9 @@ int syncline_counter_value(syncline_object* object, const char* pointer, char** 
 int syncline_set(syncline_object* object, const char* pointer, const char* json, char** out) {
   return guarded(out, [&] {
     const Node node = node_at(object, pointer);
-    Value value = form_of(object).read(json);
+    Value value = parsed(json, "json");
     if (!form_of(object).is_exact) restore_kinds(value, node);
+    value = form_of(object).untagged(std::move(value));
     if (!form_of(object).is_exact && (value.is_object() || value.is_array()))
       return assign_json(node, value);
     node = value;

@@ -1,5 +1,6 @@
 #include "write_back.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "arguments.hpp"
 #include "base/bytes.hpp"
 
 namespace syncline::c {
@@ -40,6 +42,11 @@ std::size_t hash_of(std::string_view name, double number) {
   return std::hash<std::string_view>()(name) ^ std::hash<double>()(number);
 }
 
+[[noreturn]] void throw_ambiguous(const Value& rounded) {
+  throw_invalid("json", "several 64-bit integers round to " + rounded.to_json() +
+                            "; write all its digits, or set the option exact_values");
+}
+
 class StoredKinds {
  public:
   explicit StoredKinds(const Node& node) : node_(node) {}
@@ -48,8 +55,7 @@ class StoredKinds {
     if (given.is_number() && std::abs(given.number()) >= kRoundedFrom) {
       read();
       const auto found = integers_.find(given.number());
-      if (found != integers_.end() && found->second.size() == 1)
-        given = Value::BigInt{*found->second.begin()};
+      if (found != integers_.end()) given = Value::BigInt{choose(found->second, given, at)};
     } else if (std::optional<Value::Binary> bytes = bytes_shown_as(given)) {
       read();
       if (bytes_.contains(*bytes) || places_.contains(to_pointer(at))) given = *std::move(bytes);
@@ -59,6 +65,22 @@ class StoredKinds {
   }
 
  private:
+  /// Integers that round alike, by their pointers.
+  using Alike = std::map<std::string, std::int64_t>;
+
+  static std::int64_t choose(const Alike& alike, const Value& given, const Path& at) {
+    const std::int64_t first = alike.begin()->second;
+    if (std::ranges::all_of(alike, [first](const auto& one) { return one.second == first; }))
+      return first;
+    // The program may have reordered a list.
+    const auto is_index = [](const Step& step) {
+      return std::holds_alternative<std::size_t>(step);
+    };
+    const auto here = alike.find(to_pointer(at));
+    if (here == alike.end() || std::ranges::any_of(at, is_index)) throw_ambiguous(given);
+    return here->second;
+  }
+
   template <typename Visit>
   static void each_part(Value& value, Path& at, Visit visit) {
     const auto enter = [&](const auto& step, Value& part) {
@@ -85,7 +107,7 @@ class StoredKinds {
       bytes_.insert(stored.binary());
       places_.insert(to_pointer(at));
     } else if (stored.kind() == Value::Kind::kBigInt) {
-      integers_[static_cast<double>(stored.bigint().value)].insert(stored.bigint().value);
+      integers_[static_cast<double>(stored.bigint().value)][to_pointer(at)] = stored.bigint().value;
     }
     each_part(stored, at, [&](Value& part) { note(part, at); });
   }
@@ -94,7 +116,7 @@ class StoredKinds {
   bool is_read_ = false;
   std::set<Value::Binary> bytes_;
   std::set<std::string> places_;
-  std::map<double, std::set<std::int64_t>> integers_;
+  std::map<double, Alike> integers_;
 };
 
 }  // namespace
@@ -107,23 +129,31 @@ void ShownKinds::note(const Value& shown, std::string_view name) {
     for (const auto& [key, member] : shown.members()) note(member, key);
   } else if (!name.empty() && (is_integer || shown.kind() == Value::Kind::kBinary)) {
     const std::lock_guard lock(mutex_);
-    if (hashes_.size() == kGeneration) older_hashes_ = std::exchange(hashes_, {});
-    hashes_.insert(is_integer ? hash_of(name, static_cast<double>(shown.bigint().value))
-                              : hash_of(name, shown.binary()));
+    if (by_hash_.size() == kGeneration) older_ = std::exchange(by_hash_, {});
+    const std::int64_t integer = is_integer ? shown.bigint().value : 0;
+    const std::size_t hash =
+        is_integer ? hash_of(name, static_cast<double>(integer)) : hash_of(name, shown.binary());
+    const std::optional<Shown> earlier = find(hash);
+    by_hash_[hash] = {integer, earlier && (earlier->is_ambiguous || earlier->integer != integer)};
     has_any_ = true;
   }
 }
 
-bool ShownKinds::has(std::size_t hash) {
-  const std::lock_guard lock(mutex_);
-  return hashes_.contains(hash) || older_hashes_.contains(hash);
+std::optional<ShownKinds::Shown> ShownKinds::find(std::size_t hash) const {
+  for (const auto* const generation : {&by_hash_, &older_})
+    if (const auto found = generation->find(hash); found != generation->end()) return found->second;
+  return std::nullopt;
 }
 
 void ShownKinds::restore(Value& given, std::string_view name) {
   if (!has_any_) return;
+  const auto recall = [&](const auto& value) {
+    const std::lock_guard lock(mutex_);
+    return find(hash_of(name, value));
+  };
   std::optional<Value::Binary> bytes =
       given == Value::object() ? Value::Binary() : bytes_shown_as(given);
-  if (bytes && has(hash_of(name, *bytes))) {
+  if (bytes && recall(*bytes)) {
     given = *std::move(bytes);
   } else if (given.is_array()) {
     // A list holds no 64-bit integer.
@@ -131,9 +161,9 @@ void ShownKinds::restore(Value& given, std::string_view name) {
       if (!item.is_number()) restore(item, name);
   } else if (given.is_object()) {
     for (auto& [key, member] : given.members()) restore(member, key);
-  } else if (given.is_number() && std::abs(given.number()) < kRoundedFrom &&
-             has(hash_of(name, given.number()))) {
-    given = Value::BigInt{static_cast<std::int64_t>(given.number())};
+  } else if (const auto shown = given.is_number() ? recall(given.number()) : std::nullopt) {
+    if (shown->is_ambiguous) throw_ambiguous(given);
+    given = Value::BigInt{shown->integer};
   }
 }
 
