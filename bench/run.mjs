@@ -51,6 +51,7 @@ const programs = {
   python: { file: 'python/run.py' },
   cost: { file: 'cost/run.py' },
   devices: { file: 'devices/run.py' },
+  kept: { file: 'kept/run.py', args: fewRounds },
   documents: { file: 'documents/run.py' },
   tree: { file: 'tree/run.ts', nodeFlags: ['--expose-gc'] },
   client: {

@@ -43,6 +43,8 @@ echo "check: types of the Python sources"
 MYPYPATH=clients/python/src build/python/bin/mypy --config-file clients/python/pyproject.toml --cache-dir build/mypy \
   --no-error-summary clients/python/src clients/python/tests/typed_usage.py examples/python examples/kanban/bot.py tools/*.py \
   bench/drawing docs/site
+MYPYPATH=clients/python/src:bench/lib build/python/bin/mypy --config-file clients/python/pyproject.toml --cache-dir build/mypy \
+  --no-error-summary --follow-imports silent bench/kept
 # Conan has no type information.
 build/python/bin/mypy --strict --ignore-missing-imports --allow-subclassing-any --cache-dir build/mypy-conan \
   --no-error-summary packaging/conan/conanfile.py
