@@ -441,6 +441,8 @@ Value Reader::any_object(int depth) {
   if (depth > kMaxDepth && !own_) fail("a value nests too deeply");
   if (count > left() / 2) fail("an object claims more members than there are bytes");
   Value::Object members;
+  // Not more, since the count may lie.
+  members.reserve(static_cast<std::size_t>(std::min<std::uint64_t>(count, 16)));
   for (std::uint64_t i = 0; i < count && !failed_; ++i) {
     std::string name(var_string());
     members.emplace_back(std::move(name), any_at(depth));

@@ -151,9 +151,9 @@ inline constexpr std::size_t kPageStep = 9000;
 /// A list that waits for its first page tests the connection at this interval.
 inline constexpr Duration kListProbe = milliseconds(500);
 /// A table's log is replaced when it is twice the size of its rows, plus this. Each of its records
-/// counts as the second number more.
+/// counts as the second number more, since reading one takes a seek.
 inline constexpr std::size_t kTableSlackBytes = std::size_t{16} << 10;
-inline constexpr std::size_t kTableRecordBytes = 32;
+inline constexpr std::size_t kTableRecordBytes = 512;
 
 /// The stored requests that are on their way. Each upload has one part in memory.
 inline constexpr std::size_t kStoredUploadsAtOnce = 3;

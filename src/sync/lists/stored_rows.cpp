@@ -68,10 +68,10 @@ Bytes encode_row(const Row& row, const std::map<ListId, ListHead>& heads) {
   return writer.take();
 }
 
-std::optional<Row> decode_row(const std::string& url, ByteView bytes, Paths& last_paths) {
+std::optional<Row> decode_row(std::string_view url, ByteView bytes, Paths& last_paths) {
   encoding::Reader reader(bytes);
   const std::uint8_t flags = reader.u8();
-  Row row{.url = url, .about = reader.any(), .value = reader.any()};
+  Row row{.url = std::string(url), .about = reader.any(), .value = reader.any()};
   row.hidden = std::min(static_cast<Row::Hidden>(flags & kHiddenBits), Row::Hidden::kGone);
   row.is_cache = (flags & kIsCache) != 0;
   row.paths = read_paths(reader, last_paths);
@@ -141,18 +141,27 @@ void StoredRows::read_heads() {
 }
 
 void StoredRows::read_shards(std::vector<std::size_t> numbers, Finished done) {
-  if (numbers.empty()) return done({});
+  if (numbers.empty()) {
+    decode_rows();
+    return done({});
+  }
   RecordTable& next = shard(numbers.back());
   numbers.pop_back();
-  next.read([this, &next, numbers = std::move(numbers),
-             done = std::move(done)](const Result<void>& read) {
-    if (!read.ok()) return done(read);
-    Paths last_paths = Paths::all();
-    for (const auto& [url, bytes] : next.rows())
-      if (std::optional<Row> row = decode_row(url, bytes, last_paths))
-        table_.rows.emplace(url, *std::move(row));
-    read_shards(numbers, done);
+  next.read([this, numbers = std::move(numbers), done = std::move(done)](const Result<void>& read) {
+    read.ok() ? read_shards(numbers, done) : done(read);
   });
+}
+
+/// In the order of their URLs, so that a scan reads memory in order.
+void StoredRows::decode_rows() {
+  std::vector<std::pair<std::string_view, ByteView>> all;
+  for (const RecordTable& table : shards_ | std::views::values)
+    all.insert(all.end(), table.rows().begin(), table.rows().end());
+  std::ranges::stable_sort(all, {}, &decltype(all)::value_type::first);
+  Paths last_paths = Paths::all();
+  for (const auto& [url, bytes] : all)
+    if (std::optional<Row> row = decode_row(url, bytes, last_paths))
+      table_.rows.emplace_hint(table_.rows.end(), url, *std::move(row));
 }
 
 void StoredRows::migrate(Finished done) {

@@ -33,6 +33,7 @@ class StoredRows {
   RecordTable& shard(std::size_t number);
   /// Reads the last of `numbers`, and then the rest.
   void read_shards(std::vector<std::size_t> numbers, Finished done);
+  void decode_rows();
   void read_heads();
   void migrate(Finished done);
   void erase_earlier_tables();

@@ -15,6 +15,14 @@ void add_erasure(const std::string& key, std::vector<storage::Record>& records) 
       {.object = key, .kind = storage::RecordKind::kErase, .author = {}, .bytes = {}});
 }
 
+RecordTable::~RecordTable() {
+  if (was_changed_ && log_bytes_ > row_bytes_ + (row_bytes_ / 4) + tuning::kTableSlackBytes) {
+    log_bytes_ = 0;
+    is_behind_ = true;
+  }
+  commit();
+}
+
 void RecordTable::read(Finished done) {
   const auto loaded =
       [this, done = std::move(done)](const Result<std::optional<storage::Stored>>& stored) {
@@ -40,10 +48,10 @@ Result<void> RecordTable::decode(const storage::Stored& stored) {
   for (const storage::Record& record : stored.tail) {
     encoding::Reader reader(record.bytes);
     while (!reader.at_end() && !reader.failed()) {
-      const std::string name(text_of(reader.var_bytes()));
+      // A replaced log begins with all rows, in order.
+      const auto row = rows_.try_emplace(rows_.end(), std::string(text_of(reader.var_bytes())));
       const ByteView bytes = reader.var_bytes();
-      rows_[name].assign(bytes.begin(), bytes.end());
-      if (bytes.empty()) rows_.erase(name);
+      bytes.empty() ? void(rows_.erase(row)) : row->second.assign(bytes.begin(), bytes.end());
     }
     if (reader.failed()) return storage::damage_error("a row is cut off");
     log_bytes_ += record.bytes.size() + tuning::kTableRecordBytes;
@@ -88,6 +96,7 @@ void RecordTable::clear() {
 void RecordTable::note_change(const std::string& name) {
   if (ports_.is_volatile) return;
   changed_.insert(name);
+  was_changed_ = true;
   if (!next_commit_) next_commit_ = ports_.executor.after({}, [this] { commit(); });
 }
 

@@ -39,7 +39,8 @@ class RecordTable {
   /// `format` is the head that it writes, and the newest one that it reads.
   RecordTable(JournalPorts ports, std::string key, std::uint8_t format = kLocalFormat)
       : ports_(std::move(ports)), key_(std::move(key)), format_(format) {}
-  ~RecordTable() { commit(); }
+  /// Appends the changes. It replaces a log that this run has made slow to read.
+  ~RecordTable();
   RecordTable(const RecordTable&) = delete;
   RecordTable& operator=(const RecordTable&) = delete;
 
@@ -85,6 +86,7 @@ class RecordTable {
   /// Whether an append has failed since the last one began.
   bool is_behind_ = false;
   bool was_damaged_ = false;
+  bool was_changed_ = false;
   std::vector<Finished> waiting_;
   Backoff backoff_{tuning::kRetryFirst, tuning::kRetryMost};
   Handle next_commit_;

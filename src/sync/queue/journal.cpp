@@ -136,7 +136,7 @@ void Journal::count_reset(std::size_t state_bytes) {
     tail_bytes_ -= state_bytes;
     tail_bytes_ += std::exchange(snapshot_bytes_, state_bytes);
   }
-  if (state_bytes == 0) tail_bytes_ += tuning::kJournalFoldBytes;
+  if (state_bytes == 0 && seq_ > 1) tail_bytes_ += tuning::kJournalFoldBytes;
 }
 
 void Journal::append() {
