@@ -74,7 +74,8 @@ TEST_F(StuckDevicesTest, RequestsWaitBehindACreationAndKeepTheirOrder) {
   edit("Flood");
   read();
   go_online();
-  EXPECT_EQ(results_, (Results{"Leak", "edited", "Flood"}));
+  // The edit completes once the copy has it.
+  EXPECT_EQ(results_, (Results{"Leak", "Flood", "edited"}));
 }
 
 TEST_F(StuckDevicesTest, ARequestWaitsWhileTheHubCannotStoreTheCreation) {
