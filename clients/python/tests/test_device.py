@@ -216,6 +216,15 @@ def test_a_deletion_rejects_no_edit_before_it_and_objects_leaves_it_out(tracker)
     assert (tracker.bob.rejected(), tracker.ann.read_list(tracker.glob).entries) == ([], [])
 
 
+def test_an_object_that_is_created_deleted_and_created_again_offline_is_listed(tracker):
+    bob, url = tracker.start(online=False), f"{tracker.folder}/a"
+    listed = bob.watch_list(tracker.glob, only=["/status"])
+    bob.create(url, {"status": "first"})
+    bob.remove(url)
+    bob.create(url, {"status": "second"})
+    assert statuses(listed) == ["second"]
+
+
 def test_an_offline_open_does_not_undo_a_deletion_and_its_edit_is_reported(tracker):
     [url] = tracker.fill(1)
     tracker.start().watch_list(tracker.glob)

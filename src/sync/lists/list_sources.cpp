@@ -78,18 +78,8 @@ bool ListSources::covers(const ListSource& source, const ListSelector& selector)
 
 bool ListSources::covers(ListId id, const ListSelector& selector) {
   const ListHead& head = rows_.heads().at(id);
-  if (!head.selector.keeps || head.more || !query::includes(head.selector.scope, selector.scope))
-    return false;
-  if (std::exchange(checked_at_, rows_.commits()) != rows_.commits()) downloaded_.clear();
-  const auto [known, is_new] = downloaded_.try_emplace(id);
-  if (!is_new) return known->second;
-  // Counting also finds the rows that a crash has taken out of the list.
-  std::uint64_t count = 0;
-  for (const Row& row : rows_.under(head.selector.scope.glob))
-    if (row.listing(id) != nullptr &&
-        (row.hidden == Row::Hidden::kGone || (row.has_whole_copy() && row.wanted.empty())))
-      ++count;
-  return known->second = count >= head.size;
+  return head.selector.keeps && !head.more &&
+         query::includes(head.selector.scope, selector.scope) && rows_.is_downloaded(id);
 }
 
 void ListSources::make_room(const ListSelector& added) {

@@ -56,9 +56,6 @@ class ListSources {
   Fetcher& fetcher_;
   std::map<ListId, std::shared_ptr<ListSource>> open_;
   std::uint64_t last_number_ = 0;
-  /// Whether each kept list was fully downloaded, as of the rows' commit `checked_at_`.
-  std::map<ListId, bool> downloaded_;
-  std::uint64_t checked_at_ = 0;
 };
 
 }  // namespace syncline::sync

@@ -6,6 +6,14 @@
 #include "sync/offline/row_fields.hpp"
 
 namespace syncline::sync {
+namespace {
+
+/// Whether a kept list has nothing left to fetch for it.
+bool is_kept(const Row& row) {
+  return row.hidden == Row::Hidden::kGone || (row.has_whole_copy() && row.wanted.empty());
+}
+
+}  // namespace
 
 void Rows::read(Finished done) {
   stored_.read([this, done = std::move(done)](const Result<void>& read) {
@@ -145,7 +153,10 @@ void Rows::commit(Row& row) {
     stored_.write(row);
   else
     stored_.erase_row(row.url);
-  ++commits_;
+  for (const Row::Listing& one : row.lists)
+    if (const auto known = downloaded_.find(one.list);
+        known != downloaded_.end() && known->second != is_kept(row))
+      downloaded_.erase(known);
   notify(row.url);
   if (!is_needed(row)) table_.rows.erase(table_.rows.find(row.url));
 }
@@ -180,17 +191,27 @@ ListId Rows::id_for(const std::string& key) {
 void Rows::set_head(ListId id, ListHead head) {
   stored_.write(id, head);
   table_.heads.insert_or_assign(id, std::move(head));
-  ++commits_;
+  downloaded_.erase(id);
 }
 
 void Rows::delete_list(ListId id) {
   const auto head = table_.heads.extract(id);
   if (head.empty()) return;
   stored_.erase_head(head.mapped());
-  ++commits_;
+  downloaded_.erase(id);
   const auto is_its = [id](const Row::Listing& one) { return one.list == id; };
   for (auto next = table_.rows.begin(); next != table_.rows.end();)
     if (Row& row = next++->second; std::erase_if(row.lists, is_its) > 0) commit(row);
+}
+
+bool Rows::is_downloaded(ListId id) {
+  const auto [known, is_new] = downloaded_.try_emplace(id);
+  if (!is_new) return known->second;
+  // Counting also finds the rows that a crash has taken out of the list.
+  const ListHead& head = heads().at(id);
+  const auto counts = [id](const Row& row) { return row.listing(id) != nullptr && is_kept(row); };
+  const auto count = std::ranges::count_if(under(head.selector.scope.glob), counts);
+  return known->second = std::cmp_greater_equal(count, head.size);
 }
 
 Handle Rows::add_selector(const ListSelector& selector) {

@@ -84,6 +84,8 @@ class Rows {
   void set_head(ListId id, ListHead head);
   /// Takes all rows out of a stored list, and deletes its head.
   void delete_list(ListId id);
+  /// Whether the device has a current copy of each entry of a stored list.
+  bool is_downloaded(ListId id);
   /// Counts `selector`, which must outlive the handle, among those of the open lists.
   Handle add_selector(const ListSelector& selector);
   /// The selectors of the open lists that may have this URL.
@@ -95,8 +97,6 @@ class Rows {
   void notify(const std::string& url);
   void wake() const { hooks_.on_change(); }
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
-  /// Counts the changes of stored state.
-  std::uint64_t commits() const { return commits_; }
   /// Stamps are ordered only within one connection.
   std::uint64_t connection() const { return connection_; }
   void on_down() { ++connection_; }
@@ -115,7 +115,8 @@ class Rows {
   std::set<std::string> unsure_;
   std::set<std::string> changed_;
   ListId last_id_ = 0;
-  std::uint64_t commits_ = 1;
+  /// The answers of is_downloaded(), until a change may make them untrue.
+  std::map<ListId, bool> downloaded_;
   std::uint64_t connection_ = 1;
 };
 

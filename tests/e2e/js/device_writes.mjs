@@ -165,6 +165,31 @@ test("the user's deletion rejects no edit before it, and objects() leaves the ob
   assert.deepEqual([await again.rejected(), await alice.list(glob)], [[], []]);
 });
 
+test("an object that is created, deleted and created again offline is listed", async (t) => {
+  const { glob, folder, device, ann } = await tracker(t, 0);
+  const list = await keep(ann, glob);
+  await device.setOnline(false);
+  await ann.create(`${folder}/a`, { status: "first" });
+  await ann.delete(`${folder}/a`);
+  await ann.create(`${folder}/a`, { status: "second" });
+  assert.deepEqual(statuses(list), ["second"]);
+});
+
+test("a stored deletion is repeated until its copy's edits are deleted too", async (t) => {
+  const { glob, urls: [url], device, ann } = await tracker(t, 1);
+  await keep(ann, glob);
+  await device.setOnline(false);
+  await ann.change(url, close);
+  await ann.delete(url);
+  const { read } = ann.storage;
+  let failures = 4;
+  ann.storage.read = (name, ...rest) => (name.endsWith(url) && failures-- > 0 ? Promise.reject(new Error("busy")) : read(name, ...rest));
+  ann.on("storageError", () => {});
+  await ann.goOnline({ flush: false });
+  await until(() => failures < 0 && ann.syncStatus.unsent === 0, "the deletion");
+  assert.deepEqual([await ann.rejected(), await ann.objects()], [[], []]);
+});
+
 test("an offline open of a listed object does not undo its deletion, and its edit is reported", async (t) => {
   const { glob, urls: [url], device, ann } = await tracker(t, 1);
   await ann.watchList(glob);

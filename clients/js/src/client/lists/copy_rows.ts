@@ -229,7 +229,9 @@ export class CopyRows {
     const value = project(data, patternsOf(own));
     // Lists may have shown an entry that the copy lacks.
     if (!row.copy && row.stamp && facts) [row.wanted, row.stamp] = [row.stamp, undefined];
-    if (proposed && !row.isNew && (row.hidden || !row.copy))
+    // A new row is hidden once its creation is cancelled.
+    const isLater = (proposed?.time ?? 0) > (row.about.created_ms as number);
+    if (proposed && (row.isNew ? row.hidden && isLater : row.hidden || !row.copy))
       Object.assign(row, { about: {}, hidden: undefined, stamp: undefined, wanted: undefined });
     const { owner, access, durable } = facts ?? {
       ...proposed!,

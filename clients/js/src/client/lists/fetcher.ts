@@ -256,7 +256,7 @@ export class Fetcher {
       if (!wanted && equalityDeep(row.lists, lists)) rows.notify(url);
       else rows.commit(row);
     }
-    ++rows.commits;
+    rows.downloaded.clear();
     this.evict([...filled.keys()].map(({ url }) => url)).catch(() => {});
   }
 

@@ -4,7 +4,8 @@ import { AT_ONCE } from "../../base/pool.js";
 import { QUIET } from "./fetcher.js";
 import type { Fetcher } from "./fetcher.js";
 import type { HubList } from "./hub_list.js";
-import type { Row, Rows } from "./rows.js";
+import { hasWholeCopy } from "./rows.js";
+import type { Rows } from "./rows.js";
 
 export class Keeper {
   /** The entries whose copies are behind, and those that lack a whole one. */
@@ -95,5 +96,3 @@ export class Keeper {
     this.update(failed);
   }
 }
-
-export const hasWholeCopy = ({ copy }: Row): boolean => copy !== undefined && !copy.only;

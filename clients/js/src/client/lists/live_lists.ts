@@ -20,6 +20,7 @@ import { Fetcher } from "./fetcher.js";
 import type { HubList } from "./hub_list.js";
 import { entryOf, summaryOf } from "./hub_page.js";
 import type { Changed } from "./hub_page.js";
+import { covering } from "./kept_sets.js";
 import { closedList, LiveList } from "./live_list.js";
 import type { ListResult, ListStatus } from "./live_list.js";
 import { RowLoader } from "./row_loader.js";
@@ -179,10 +180,7 @@ export class LiveLists {
     options: WatchListOptions,
   ): Promise<ListResult<object> | null> {
     await this.loader.load();
-    if (
-      this.sources.keptSets.covering(new Selector(new ListRequest(glob, options)).scope).length ===
-      0
-    )
+    if (covering(this.rows, new Selector(new ListRequest(glob, options)).scope).length === 0)
       return null;
     const list = await this.open(glob, options);
     const { entries, more, total, complete } = list;
@@ -209,7 +207,7 @@ export class LiveLists {
   private async awaitPage(view: View): Promise<void> {
     const { session, store } = this;
     const { hubList, keeper } = view.source!;
-    const isCovered = this.sources.keptSets.covering(view.selector.scope).length > 0;
+    const isCovered = covering(this.rows, view.selector.scope).length > 0;
     if (!view.isAsked || isCovered || (this.rows.heads.has(hubList.id) && !hubList.isFollowing))
       return;
     if (store && session.state() === "connecting" && (await session.attempted()) === "connecting")
@@ -272,7 +270,7 @@ export class LiveLists {
   private stateOf(view: View): ListStatus {
     const { hubList, keeper } = view.source!;
     const confirmed = keeper.isConfirmed;
-    const isCovered = !confirmed && this.sources.keptSets.covering(view.selector.scope).length > 0;
+    const isCovered = !confirmed && covering(this.rows, view.selector.scope).length > 0;
     return {
       ...view.summary(isCovered),
       error: hubList.error,

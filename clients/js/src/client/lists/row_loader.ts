@@ -135,7 +135,7 @@ export class RowLoader {
         await readOne<ListHead>(HEADS, id, (head) =>
           head ? rows.heads.set(id, head) : rows.heads.delete(id),
         );
-    ++rows.commits;
+    rows.downloaded.clear();
     await pooled(
       records.filter(({ url }) => url === ROWS),
       ({ key }) => readOne<StoredRow>(ROWS, key, (row) => this.adopt(key, row)),
@@ -188,7 +188,7 @@ export class RowLoader {
       (row.copy.digest === undefined || !selectors.every((each) => isEnough(row, each)))
     )
       this.copyRows.deriveSoon(row.url);
-    ++this.rows.commits;
+    this.rows.downloaded.clear();
     this.rows.notify(row.url);
   }
 

@@ -41,6 +41,12 @@ export const knows = (row: Row, paths: readonly string[]): boolean =>
 export const isSearchable = ({ copy, texts }: Row): boolean =>
   !!copy && !copy.only && (copy.isPlain === true || texts !== undefined);
 
+export const hasWholeCopy = ({ copy }: Row): boolean => copy !== undefined && !copy.only;
+
+/** Whether a kept list has nothing left to fetch for it. */
+export const isKept = (row: Row): boolean =>
+  row.hidden === "gone" || (hasWholeCopy(row) && !row.wanted);
+
 export const union = (...all: (readonly string[])[]): string[] => [...new Set(all.flat())].sort();
 
 export class Rows {
@@ -53,9 +59,10 @@ export class Rows {
   readonly ahead = new Map<string, ReturnType<typeof setTimeout> | undefined>();
   /** The rows that must be asked for at the hub. */
   readonly unsure = new Set<string>();
-  /** Counts the lost connections, and the calls of `commit`. */
+  /** Whether all rows of a stored list are kept, by its ID, until a change may make that untrue. */
+  readonly downloaded = new Map<string, boolean>();
+  /** Counts the lost connections. */
   connection = 0;
-  commits = 0;
   /** Called when `takeChanged` has something new, and when a row is no longer ahead. */
   onChange = (): void => {};
   onOverdue: (row: Row) => void = () => {};
@@ -183,14 +190,14 @@ export class Rows {
     row.isStored = !!this.store && (!!copy || Object.keys(lists).some((id) => this.heads.has(id)));
     if (row.isStored || isStored)
       this.put(ROWS, url, row.isStored ? encodeRow(row, this.heads) : null);
-    ++this.commits;
+    for (const id in lists) if (this.downloaded.get(id) !== isKept(row)) this.downloaded.delete(id);
     this.notify(url);
   }
 
   setHead(id: string, head: ListHead): void {
     this.heads.set(id, head);
     this.put(HEADS, id, encodeRecord(head));
-    ++this.commits;
+    this.downloaded.delete(id);
   }
 
   /** Takes all rows out of a list, and deletes its head. */
@@ -198,7 +205,7 @@ export class Rows {
     if (this.heads.delete(id)) this.put(HEADS, id, null);
     for (const row of this.all.values())
       if (id in row.lists && delete row.lists[id]) this.commit(row);
-    ++this.commits;
+    this.downloaded.delete(id);
   }
 
   notify(url: string): void {

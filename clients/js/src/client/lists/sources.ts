@@ -7,7 +7,7 @@ import type { Fetcher } from "./fetcher.js";
 import { HubList } from "./hub_list.js";
 import type { HubListOwner } from "./hub_list.js";
 import { Keeper } from "./keeper.js";
-import { KeptSets } from "./kept_sets.js";
+import { covering } from "./kept_sets.js";
 import { knows } from "./rows.js";
 import type { Row, Rows } from "./rows.js";
 import type { Source, View } from "./view.js";
@@ -16,7 +16,6 @@ import type { Source, View } from "./view.js";
 const LISTS_MAX = 32;
 
 export class Sources implements HubListOwner {
-  readonly keptSets: KeptSets;
   /** By ID. */
   private readonly all = new Map<string, Source>();
   /** The URLs that have left each list since its last check. Null if it is yet to be checked against all rows. */
@@ -30,9 +29,7 @@ export class Sources implements HubListOwner {
     private readonly fetcher: Fetcher,
     private readonly caches: Set<string>,
     readonly lists: Map<string, HubList>,
-  ) {
-    this.keptSets = new KeptSets(rows);
-  }
+  ) {}
 
   nextNumber(): number {
     return ++this.lastNumber;
@@ -143,7 +140,7 @@ export class Sources implements HubListOwner {
       return false;
     return hubList.isFollowing
       ? keeper.isConfirmed && keeper.missing.size === 0
-      : this.keptSets.covering(selector.scope).includes(hubList.id);
+      : covering(this.rows, selector.scope).includes(hubList.id);
   }
 
   private add(hubList: HubList, limit: number): Source {

@@ -76,7 +76,7 @@ export class OfflineWork {
       if (object?.replica.lineage.confirmed && this.copies.get(url)?.object === object)
         object.end(new SynclineError(410, "gone", `${url} was deleted`));
       wire.touch(url, "gone");
-      if (!this.copies.get(url)) await this.deleteCopy(url);
+      if (!this.copies.get(url)) await this.deleteCopy(url)?.catch(this.store!.failed);
     } finally {
       wire.leaving.delete(url);
       wire.touch(url);
@@ -128,6 +128,7 @@ export class OfflineWork {
     }
     // Another tab has finished it, and the program may have created the object again.
     throwIfAborted(signal);
+    // If this fails, the request is repeated. Edits that outlast it would be sent, and rejected.
     await this.deleteCopy(url);
     this.cancelFiles(url);
     return () =>
@@ -145,10 +146,10 @@ export class OfflineWork {
     );
   }
 
-  private async deleteCopy(url: string): Promise<void> {
+  private deleteCopy(url: string): Promise<void> | undefined {
     const copyIn = (keys: string[]): string[] =>
       this.copies.get(url)?.handedOut ? [] : keys.filter((key) => !key.startsWith(REJECTED));
-    await this.store?.deleteAll(url, copyIn).catch(this.store.failed);
+    return this.store?.deleteAll(url, copyIn);
   }
 
   private reject(request: StoredRequest, error: SynclineError): void {
