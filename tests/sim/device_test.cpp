@@ -109,6 +109,7 @@ class DeviceRun : OfflineTest {
         {3, "watch", [&] { watch(draw_query()); }},
         {1, "unwatch", [&] { lists_.resize(std::max<std::size_t>(2, lists_.size()) - 1); }},
         {4, "edit at the hub", [&] { edit_at_hub(url); }},
+        {1, "edit all at the hub", [&] { edit_all_at_hub(); }},
         {1, "create at the hub", [&] { create(alice_); }},
         {1, "remove at the hub", [&] { remove_by(alice_, url); }},
         {3, "set rights", [&] { set_rights(url); }},
@@ -242,6 +243,15 @@ class DeviceRun : OfflineTest {
       alice_->syncer->calls().edit(url, {},
                                    {{.op = "set", .pointer = "/" + key, .value = draw(key)}}, done);
     }));
+  }
+
+  /// Many rows change, and expire, in one turn.
+  void edit_all_at_hub() {
+    for (const std::string& url : urls_)
+      for (const char* const key : {"status", "n"})
+        alice_->syncer->calls().edit(
+            url, {}, {{.op = "set", .pointer = std::string("/") + key, .value = draw(key)}},
+            expect_done_or_refused<bus::Edited>);
   }
 
   void set_rights(const std::string& url) {

@@ -13,7 +13,10 @@ import syncline
 from syncline import SyncStatus
 
 ACCESS = {
-    "rules": [{"effect": "allow", "actions": ["read", "subscribe", "write", "delete"], "who": "*"}]
+    "rules": [
+        {"effect": "allow", "actions": ["read", "subscribe", "write", "delete"], "who": "*"},
+        {"effect": "allow", "actions": ["administer"], "who": "owner"},
+    ]
 }
 REOPEN = [{"op": "set", "pointer": "/status", "value": "open"}]
 
@@ -122,6 +125,25 @@ def test_change_edits_closed_objects_offline_and_spares_the_others_if_one_fails(
     assert statuses(listed) == expected
     tracker.start().flush()
     assert statuses(tracker.ann.read_list(tracker.glob, only=["/status"])) == expected
+
+
+def test_change_fails_offline_for_a_partial_copy(tracker):
+    [url] = tracker.fill(1)
+    tracker.start().subscribe(url, only=["/title"])
+    with pytest.raises(syncline.UnavailableError):
+        tracker.start(online=False).change(url, close)
+    tracker.start().change(url, close)
+
+
+def test_a_list_that_learns_of_a_kick_deletes_the_closed_copy(tracker):
+    [url] = tracker.fill(1)
+    listed = tracker.keep()
+    tracker.bob.hold(url).release()
+    tracker.ann.kick(url, identity("bob"))
+    reaches(listed, lambda: not listed.entries)
+    while tracker.bob.objects():
+        tracker.bob.read_list(tracker.glob)
+    assert tracker.start(online=False).objects() == []
 
 
 def test_change_raises_the_failure_of_one_url_and_refuses_an_async_function(tracker, bob):
@@ -295,6 +317,23 @@ def test_a_peer_has_lists_and_a_true_status():
         reaches(listed, lambda: listed.total == 0)
         with raises(syncline.MalformedError, "malformed", "keep"):
             bob.watch_list("peer://**", keep=True)
+
+
+def test_a_peers_query_follows_the_children_that_arrive():
+    options = {"where": {"/status": "open"}, "order": ["/n"], "count": True, "limit": 50}
+    with (
+        syncline.Syncer(peer=syncline.PeerOptions(gossip="127.0.0.1:0")) as ann,
+        syncline.Syncer(peer=syncline.PeerOptions()) as bob,
+    ):
+        home = ann.peer.found("home", household=True).url
+        for at in range(200):
+            ann.create(f"{home}/{at}", {"n": at * 37 % 200, "status": ["open", "done"][at % 2]})
+        wanted = [entry.url for entry in ann.read_list(f"{home}/*", **options).entries]
+        listed = bob.watch_list(f"{home}/*", **options)
+        bob.peer.join(ann.peer.ticket(home, "writer"))
+        reaches(
+            listed, lambda: (listed.total, [one.url for one in listed.entries]) == (100, wanted)
+        )
 
 
 def test_a_peer_lists_the_edits_that_a_demotion_has_undone(tmp_path):

@@ -480,7 +480,8 @@ void Object::finish_commit() {
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();
   if (changed) observer_(*this, batch.change);
   for (const Done<>& done : batch.writes) done({});
-  const bool room_tells_lists = view_.is_open() && !batch.delivery.end && !batch.delivery.rights;
+  const bool room_tells_lists =
+      view_.is_open() && !room_is_loading && !batch.delivery.end && !batch.delivery.rights;
   if (!room_is_loading) view_.deliver(std::move(batch.delivery));
   if (changed && !room_tells_lists) view_.notify_lists();
   for (const auto& done : batch.reads) done(batch.state);

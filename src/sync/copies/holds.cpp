@@ -28,26 +28,38 @@ void Holds::hold_all(std::vector<std::string> typed,
     const Result<std::string> url = copies_.canonical(one);
     return !url.ok() || copies_.has_copy(*url);
   });
-  const auto start = [this, typed = std::move(typed), done = std::move(done)] {
-    const Error offline(Code::kUnavailable,
-                        "the object is not on the device, and the hub is out of reach");
-    const auto results = std::make_shared<std::vector<Result<Held>>>(typed.size(), offline);
-    const auto left = std::make_shared<std::size_t>(1);
-    const auto count = [results, left, done] {
-      if (--*left == 0) done(std::move(*results));
-    };
-    for (std::size_t at = 0; at < typed.size() && !session_.scope().is_closed(); ++at) {
-      const Result<std::string> url = copies_.canonical(typed[at]);
+  struct Call {
+    std::vector<std::string> typed;
+    std::function<void(std::vector<Result<Held>>)> done;
+    std::vector<Result<Held>> results = {};
+    std::size_t left = 1;
+
+    void count() {
+      if (--left == 0) done(std::move(results));
+    }
+  };
+  const auto start = [this,
+                      call = std::make_shared<Call>(Call{std::move(typed), std::move(done)})] {
+    call->results.assign(
+        call->typed.size(),
+        Error(Code::kUnavailable,
+              "the device lacks all or part of the object, and the hub is out of reach"));
+    for (std::size_t at = 0; at < call->typed.size() && !session_.scope().is_closed(); ++at) {
+      const Result<std::string> url = copies_.canonical(call->typed[at]);
       if (url.ok() && !session_.link().up() && session_.hopeless() == nullptr &&
           copies_.state_of(*url) == Copies::State::kAbsent)
         continue;
-      ++*left;
-      hold(typed[at], {}, [results, at, count](Result<Held> held) {
-        (*results)[at] = std::move(held);
-        count();
-      });
+      ++call->left;
+      hold(call->typed[at], {},
+           [this, alive = session_.scope().watch(), call, at](Result<Held> held) {
+             // A partial copy stays so until the hub has sent the rest.
+             const auto known =
+                 held.ok() && !alive.expired() ? copies_.replica(held->object->url()) : nullptr;
+             if (!known || known->facts().only.is_null()) call->results[at] = std::move(held);
+             call->count();
+           });
     }
-    count();
+    call->count();
   };
   copies_.when_ready([this, start, has_all](const Result<void>&) {
     has_all || session_.scope().is_closed() ? start() : session_.after_attempt(start);

@@ -24,7 +24,7 @@ class Holds {
   /// As Copies::subscribe(), until the handle ends.
   void hold(const std::string& typed, const Value& only, Done<Held> done);
   /// Holds all of each object, and calls back with a result for each. It does not wait for a
-  /// connection: without one, an object that has no copy fails with kUnavailable.
+  /// connection: without one, an object that has no whole copy fails with kUnavailable.
   void hold_all(std::vector<std::string> typed,
                 std::function<void(std::vector<Result<Held>>)> done);
 

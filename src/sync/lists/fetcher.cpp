@@ -115,8 +115,9 @@ void Fetcher::take_entry(const std::string& url, const Paths& paths,
     if (!ports_.context.up()) rows_.unsure().insert(url);
     if (code != Code::kDenied && code != Code::kNotFound && code != Code::kGone) return;
     rows_.set_gone(url);
-    // The copy ends as any other does whose object was deleted.
-    if (code == Code::kGone && ports_.copies.is_closed(url) && !rows_.is_leaving(url))
+    // The copy ends as any other does after a deletion or a kick.
+    const bool ends_copy = code == Code::kGone || reply.error().reason() == "kicked";
+    if (ends_copy && ports_.copies.is_closed(url) && !rows_.is_leaving(url))
       ports_.copies.refresh(url, [](const Result<void>&) {});
     return;
   }

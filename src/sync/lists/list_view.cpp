@@ -210,7 +210,12 @@ void ListView::change(std::size_t from, std::size_t to, ListEntry fresh) {
 std::size_t ListView::page_end() const {
   std::size_t end = ranks_.size();
   if (!list().is_following() || !list().last_page().more || !is_asked()) return end;
-  while (end > 0 && !list().has(*rows_.find(ranks_[end - 1]->url))) --end;
+  // Between two updates, a row may be gone.
+  const auto is_member = [this](const query::Rank* rank) {
+    const Row* const row = rows_.find(rank->url);
+    return row != nullptr && list().has(*row);
+  };
+  while (end > 0 && !is_member(ranks_[end - 1])) --end;
   return end;
 }
 

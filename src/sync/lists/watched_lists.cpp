@@ -193,11 +193,16 @@ void WatchedLists::update_soon() {
 
 void WatchedLists::update() {
   work_.copy_rows().update();
-  const std::set<std::string> urls = rows_.take_changed();
+  std::set<std::string> urls;
+  // A source that closes may drop rows, which the views must hear of in this turn.
+  for (std::set<std::string> changed = rows_.take_changed();;) {
+    sources_.update(changed);
+    for (auto& [number, open] : open_)
+      if (open.view.source()) sources_.assign(open.view, Repeat::kNo);
+    urls.merge(changed);
+    if ((changed = rows_.take_changed()).empty()) break;
+  }
   is_update_posted_ = false;
-  sources_.update(urls);
-  for (auto& [number, open] : open_)
-    if (open.view.source()) sources_.assign(open.view, Repeat::kNo);
 
   std::vector<std::function<void()>> events;
   for (auto& [number, open] : open_) {

@@ -90,6 +90,15 @@ test("change throws the failure of a single URL, and refuses an async function",
   assert.equal(await alice.read(url, "/status"), "open");
 });
 
+test("change fails offline for a partial copy", async (t) => {
+  const { urls: [url], device, ann } = await tracker(t, 1);
+  await ann.hold(url, { only: ["/title"] });
+  await device.setOnline(false);
+  await assert.rejects(ann.change(url, close), { code: 503 });
+  await device.setOnline(true);
+  await ann.change(url, close);
+});
+
 test("a copy has its holders' paths, and ends when it is neither held nor subscribed", async (t) => {
   const { urls: [url] } = await tracker(t, 1);
   const bob = syncer(hub, "bob");

@@ -130,12 +130,14 @@ export class Holds {
     const copy = this.copies.get(objectUrl(url));
     const offline = copy?.needsHub.then(() => this.session.offline(opening));
     await Promise.race([opening, offline ?? opening]);
-    if (!copy || copy.handedOut || copy.object.ended) return opening;
+    if (!copy || copy.object.ended) return opening;
+    // A partial copy stays so until the hub has sent the rest.
+    if (copy.handedOut && !(await opening).replica.selection.held) return opening;
     await copy.release(user);
     throw new SynclineError(
       503,
       "unavailable",
-      `${url} is not on the device, and the hub is out of reach`,
+      `the device lacks all or part of ${url}, and the hub is out of reach`,
     );
   }
 }
