@@ -92,7 +92,7 @@ export const LIMITS = [
       await bob.lock();
       yield "reconnect";
       await ann.sees([]);
-      await ann.hasReport("403 denied");
+      await ann.hasReport("403 undone");
       await bob.unlock();
       yield "sync";
       await ann.undo();

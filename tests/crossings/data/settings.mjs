@@ -219,10 +219,10 @@ class OnPeers extends OnHub {
     return this.#setRole(url, "writer");
   }
 
-  /** The peer itself keeps the edits that a change of role has undone. */
+  /** The peer itself keeps the edits that a change of role has undone. Only a syncer that is that peer lists them. */
   async reports(program, url) {
-    const undone = await this.#command(program, "rejected", { url });
-    return [...(await super.reports(program, url)), ...(undone.length > 0 ? ["403 denied"] : [])];
+    const undone = this.#processes.has(program) ? await this.#command(program, "rejected", { url }) : [];
+    return [...(await super.reports(program, url)), ...(undone.length > 0 ? ["403 undone"] : [])];
   }
 
   losses(program, url) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { becomes } from "../../support/until.mjs";
+import { becomes, until } from "../../support/until.mjs";
 import { seededChance } from "../support/chance.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { yWebsocket } from "../support/providers.mjs";
@@ -89,14 +89,16 @@ test("edits outside the selection, and of a closed list, send nothing after the 
   await carol.ping();
   let messages = 0;
   carol.socket.on("message", () => messages++);
-  for (let i = 0; i < 100; i++) {
+  // The hub reads the entry again after the first edit, and sends its new stamp.
+  board.value.cards.push(0);
+  await until(() => messages === 1, "the stamp");
+  for (let i = 1; i < 100; i++) {
     board.value.cards.push(i);
     await board.flush();
   }
   board.value.title = "B";
   await shows(list, [{ title: "B" }]);
-  // The hub reads the entry again after the first edit, and sends its new stamp.
-  assert.ok(messages <= 2, `${messages} messages`);
+  assert.equal(messages, 2);
 });
 
 test("a list catches up after a reconnection, and keeps its unchanged entries", async (t) => {

@@ -3,8 +3,9 @@
 import base64
 import json
 import threading
+from ctypes import CFUNCTYPE, c_char_p, c_int, c_void_p
 
-from c_api import call, request, serve
+from c_api import Failure, call, request, serve
 
 
 class Device:
@@ -49,6 +50,8 @@ class Device:
             case "set":
                 call("set", self.open(url), [token], "true")
                 return request(syncer, "save")
+            case "change":
+                return self.change(url, token)
             case "attach":
                 content = token * more["times"]
                 return call("attach", self.open(url), content, len(content), None, None)
@@ -66,6 +69,21 @@ class Device:
                 return call("sign_out", syncer, more)
             case _:
                 return request(syncer, op)
+
+    def change(self, url, token):
+        errors = []
+
+        @CFUNCTYPE(c_int, c_void_p, c_char_p, c_void_p)
+        def edit(_context, _url, card):
+            try:
+                call("set", c_void_p(card), [token], "true")
+            except Failure as failure:
+                errors.append(failure.args[0])
+            return len(errors)
+
+        failures = call("change", self.syncer, json.dumps([url]), edit, None, None)
+        if failures:
+            raise Failure((errors or [failures[0]["error"]])[0])
 
     def describe(self, edit):
         if edit["file"]:

@@ -45,6 +45,12 @@ class Device {
       syncer_.create(url(), Value{{"title", request["title"]}}, {.access = request["access"]})
           .get();
     if (op == "set") syncer_.subscribe(url()).get()[request["token"].as<std::string>()] = true;
+    if (op == "change") {
+      const auto edit = [token = request["token"].as<std::string>()](const auto& card) {
+        card[token] = true;
+      };
+      syncer_.change(url(), edit).get();
+    }
     if (op == "create" || op == "set") syncer_.save().get();
     if (op == "remove file") syncer_.subscribe(url()).get().remove_file(request["file"]).get();
     if (op == "remove") syncer_.remove(url()).get();

@@ -29,6 +29,8 @@ class Device:
             case "set":
                 syncer.subscribe(url)[token] = True
                 syncer.save()
+            case "change":
+                syncer.change(url, lambda card: card.update({token: True}))
             case "attach":
                 return syncer.subscribe(url).attach(token.encode() * more["times"])
             case "remove file":

@@ -54,6 +54,8 @@ class Tab {
       case "set":
         (await syncer.subscribe(url)).value[token] = true;
         return syncer.save();
+      case "change":
+        return void (await syncer.change(url, (card) => void (card[token] = true)));
       case "attach":
         return (await syncer.subscribe(url)).attach(Buffer.from(contentOf({ token, ...more })));
       case "remove file":

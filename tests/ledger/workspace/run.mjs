@@ -98,7 +98,7 @@ export class WorkspaceRun {
   }
 
   edit(card, token) {
-    return this.work("edit", "set", card, { token });
+    return this.work("edit", this.chance.pick(["set", "change"]), card, { token });
   }
 
   /** Bob closes a card and Alice reopens it. Once his list shows that, he closes it again, which his earlier copy would ignore. */
