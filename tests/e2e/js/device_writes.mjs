@@ -145,6 +145,18 @@ test("offline, only a query that a kept list covers is complete, and readList an
   await asking;
 });
 
+test("a stored row keeps the values that JSON lacks", async (t) => {
+  const { glob, folder, device, ann } = await tracker(t, 0);
+  const value = { key: new Uint8Array([7]), serial: 2n ** 60n, most: Infinity };
+  await alice.create(`${folder}/a`, value, { access });
+  await keep(ann, glob);
+  await ann.save();
+  await device.setOnline(false);
+  device.kill(ann);
+  const { entries } = await (await device.open()).readList(glob, { only: ["/key", "/serial", "/most"] });
+  assert.deepEqual(entries[0].value, value);
+});
+
 test("creations that were made offline keep their order across a kill", async (t) => {
   const { glob, folder, device, ann } = await tracker(t, 0);
   await device.setOnline(false);

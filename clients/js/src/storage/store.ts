@@ -157,6 +157,7 @@ export class Store {
   async keys(): Promise<[string, string][]> {
     const unwritten = new Map([...this.writing, ...this.waiting]);
     const stored = await this.watchdog.optional(() => repeated(() => this.storage.keys()));
+    if (unwritten.size === 0) return stored;
     const keys = stored.filter(([url, key]) => !unwritten.has(`${url} ${key}`));
     for (const { url, key, value } of unwritten.values()) if (value) keys.push([url, key]);
     return keys;

@@ -66,12 +66,25 @@ export const listId = (key: string): string => shortDigest(encodeUtf8(key));
 export function encodeRow(row: StoredRow, stored: ReadonlyMap<string, unknown>): Uint8Array {
   const { about, value, paths, stamp, wanted, hidden, copy } = row;
   const lists = Object.fromEntries(Object.entries(row.lists).filter(([id]) => stored.has(id)));
-  return encodeRecord({ about, value, paths, stamp, wanted, hidden, copy, lists });
+  const record = { about, value, paths, stamp, wanted, hidden, copy, lists };
+  // JSON is parsed several times as fast.
+  return encodeRecord(isJson(value) ? JSON.stringify(record) : record);
+}
+
+const isJson = (value: unknown): boolean =>
+  typeof value === "object"
+    ? !ArrayBuffer.isView(value) && Object.values(value ?? {}).every(isJson)
+    : typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+
+/** Decodes a row or a head. */
+export function decodeStored<T>(bytes: Uint8Array): T {
+  const record = decodeRecord<T | string>(bytes);
+  return typeof record === "string" ? (JSON.parse(record) as T) : record;
 }
 
 /** Resolves to the decoded records of a URL, by key. */
 export async function readAll<T>(store: Store, url: string): Promise<Map<string, T>> {
   const decoded = new Map<string, T>();
-  for (const [key, bytes] of await store.read(url)) decoded.set(key, decodeRecord<T>(bytes));
+  for (const [key, bytes] of await store.read(url)) decoded.set(key, decodeStored<T>(bytes));
   return decoded;
 }

@@ -1,13 +1,13 @@
 // Reads the stored rows when the first list needs them, and follows what other tabs write.
 import { pooled } from "../../base/pool.js";
-import { CACHED, CREATION, decodeRecord, OBJECT } from "../../base/records.js";
+import { CACHED, CREATION, OBJECT } from "../../base/records.js";
 import { reaches } from "../../protocol/stamp.js";
 import { covers, patternsOf, replaced } from "../../query/projection.js";
 import { convertEarlierLists } from "../../storage/earlier_lists.js";
 import type { RecordNotice } from "../../storage/storage.js";
 import { StorageBlocked } from "../../storage/store.js";
 import type { Store } from "../../storage/store.js";
-import { HEADS, readAll, ROWS } from "../../storage/stored_rows.js";
+import { decodeStored, HEADS, readAll, ROWS } from "../../storage/stored_rows.js";
 import type { ListHead, StoredRow } from "../../storage/stored_rows.js";
 import type { CopyChange } from "../../replica/wire.js";
 import type { Subscriptions } from "../subscriptions.js";
@@ -128,7 +128,7 @@ export class RowLoader {
       take: (found?: T) => void,
     ): Promise<void> => {
       const bytes = await store!.readOne(url, key);
-      if (!store!.isUnwritten(url, key)) take(bytes && decodeRecord<T>(bytes));
+      if (!store!.isUnwritten(url, key)) take(bytes && decodeStored<T>(bytes));
     };
     for (const { url, key: id } of records)
       if (url === HEADS && !this.openLists.get(id)?.isFollowing)
