@@ -20,8 +20,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from clients import IDENTITY, CClient, PythonClient
 from harness import absent_hub, build_cpp, print_row, running_hub
+from interfaces import IDENTITY, CClient, PythonClient
 
 import syncline
 

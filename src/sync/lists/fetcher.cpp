@@ -52,9 +52,10 @@ void Fetcher::linger(const std::string& url) {
   if (!its.borrowed) its.borrowed = ports_.copies.borrow(url);
   its.timer =
       ports_.context.executor().after(tuning::kQuietCopy, [this, url, seq = replica->seq()] {
-        const std::string own = url;
-        const auto still = ports_.copies.replica(own);
-        still && still->seq() != seq ? linger(own) : void(lingering_.erase(own));
+        const auto still = ports_.copies.replica(url);
+        // Both end this timer, which owns `url`.
+        still && still->seq() != seq ? linger(still->url())
+                                     : void(lingering_.erase(std::string(url)));
       });
 }
 

@@ -30,13 +30,13 @@ class Hold:
     def __enter__(self) -> DataObject:
         return self.object
 
-    def __exit__(self, *exception: Any) -> None:
+    def __exit__(self, *exception: object) -> None:
         self.release()
 
     async def __aenter__(self) -> DataObject:
         return self.object
 
-    async def __aexit__(self, *exception: Any) -> None:
+    async def __aexit__(self, *exception: object) -> None:
         self.release()
 
 
