@@ -12,7 +12,7 @@ namespace {
 constexpr const char* kIssues = "comm://sim/issues/*";
 constexpr std::size_t kFirstIssues = 10;
 
-/// Everybody may do everything, apart from what Bob is denied.
+/// Rules that allow each user all actions, and deny Bob those in `denied`.
 Value rights_without(const char* denied) {
   Value rights = Value::parse(R"({"rules": [{"effect": "allow", "who": "*",
       "actions": ["read", "subscribe", "write", "delete", "administer"]}]})");
