@@ -68,12 +68,15 @@ def highest_age(merges: bool) -> float:
     with (
         running_hub() as port,
         slow_uplink(port) as relay,
+        # The robot ends with poses that its link has not carried.
+        contextlib.suppress(syncline.ConflictError),
         new_syncer(hub=address(relay), merge_when_slow=merges) as robot,
         new_syncer(hub=address(port)) as operator,
     ):
         state = robot.create("robot", {"time": time.monotonic()})
         seen = operator.subscribe("robot")
-        return max(time.monotonic() - float(seen["time"]) for _ in drive(state, 40))
+        age = max(time.monotonic() - float(seen["time"]) for _ in drive(state, 40))
+    return age
 
 
 def bytes_written() -> int:

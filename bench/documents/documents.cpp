@@ -24,7 +24,9 @@ struct Setup {
 
   /// Polled syncers work only inside their own calls, so each figure has one side's work.
   Syncer owner() const {
-    return Syncer({.identity = "hyperty://bench/ann", .hub = hub, .poll = true});
+    // One job moves records between plain lists.
+    return Syncer(
+        {.identity = "hyperty://bench/ann", .hub = hub, .poll = true, .strict_lists = false});
   }
   Syncer editor(const std::string& address) const {
     return Syncer({.identity = "hyperty://bench/bob",
