@@ -1,5 +1,6 @@
 // The children and the value of one node of a Tree. All `useChildren` hooks of a tree share one watcher, which
 // notifies only those whose children have changed. An OrderedList counts as a tree of one level.
+import { valueIn } from "../base/maps.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import type { Hierarchy } from "../collections/hierarchy.js";
@@ -85,9 +86,9 @@ function watchOf({ map }: Tree | OrderedList): TreeWatch {
       "useChildren() or useNodeValue() expects a Tree that wraps a view, or such an OrderedList, not a snapshot or a copy",
     );
   const { key } = map.stored;
-  const byKey = watches.get(node) ?? watches.set(node, new Map()).get(node)!;
+  const byKey = valueIn(watches, node, () => new Map());
   const name = JSON.stringify([map.isList, key]);
-  return byKey.get(name) ?? byKey.set(name, new TreeWatch(node, key, map.isList)).get(name)!;
+  return valueIn(byKey, name, () => new TreeWatch(node, key, map.isList));
 }
 
 class TreeWatch {

@@ -62,8 +62,8 @@ export class Holds {
   /** As `Syncer.subscribe`, on behalf of `user`. A second call changes that user's paths. */
   async use(url: string, { only = null, ...rest }: HoldOptions, user: object): Promise<DataObject> {
     refuseUnknown(rest);
-    const intent = { creation: null, patient: false, only: selectionOf(only), user };
-    return this.copies.open(objectUrl(url), intent);
+    url = objectUrl(url);
+    return this.copies.open(url, { creation: null, patient: false, only: selectionOf(only), user });
   }
 
   async hold(url: string, options: HoldOptions): Promise<Hold> {

@@ -1,4 +1,5 @@
 // Fractional indexes: strings that sort between two others. src/object/positions.hpp has the same algorithm.
+import { valueIn } from "../base/maps.js";
 
 const DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 const POSITION = /^[0-9A-Za-z]*[1-9A-Za-z]$/;
@@ -64,7 +65,7 @@ export class PositionRuns {
   private readonly runs = new Map<string, { up: string; down: string }>();
 
   static of(writer: object): PositionRuns {
-    return instances.get(writer) ?? instances.set(writer, new PositionRuns()).get(writer)!;
+    return valueIn(instances, writer, () => new PositionRuns());
   }
 
   between(low: string | undefined, high: string | undefined): string {

@@ -1,6 +1,7 @@
 // Finds list elements by what a move keeps: a record's key, or else the whole value.
 // src/object/resume/element_index.hpp has the same rules.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { KEY_NAMES, keyOf } from "./content.js";
 import { isPlain } from "./json.js";
 import { kindOf, textOf, valueOf } from "./version.js";
@@ -49,7 +50,7 @@ export class ElementIndex {
   ) {
     forEachElement(top, version, (element) => {
       const identity = identityOf(element.value, version);
-      (this.all.get(identity) ?? this.all.set(identity, []).get(identity)!).push(element);
+      listIn(this.all, identity).push(element);
     });
   }
 

@@ -1,5 +1,6 @@
 // Reads an update as insertions and deletions, each with the place that it affects.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { firstEndingAfter, inOrder, itemAt, rangeOf } from "./updates.js";
 import type { Units } from "./updates.js";
 
@@ -10,6 +11,7 @@ export interface Place {
   key: string | null;
 }
 
+/** @shortKeys */
 export interface Insertion extends Place {
   /** As decoded from the update: not part of any document. */
   struct: Y.Item;
@@ -41,7 +43,7 @@ export function insertionsOf(
       ? placeAt(neighbour)
       : { parent: struct.parent as Y.ID | string, key: struct.parentSub };
     const { client, clock } = struct.id;
-    (clients.get(client) ?? clients.set(client, []).get(client)!).push({
+    listIn(clients, client).push({
       clock,
       len: struct.length,
       at: insertions.length,
@@ -63,8 +65,7 @@ export function deletionsOf(update: Uint8Array, doc: Y.Doc): Deletion[] {
     const isEmpty =
       struct instanceof Y.GC ||
       (struct instanceof Y.Item && struct.content instanceof Y.ContentDeleted);
-    if (isEmpty)
-      (empty.get(client) ?? empty.set(client, []).get(client)!).push({ clock, len: struct.length });
+    if (isEmpty) listIn(empty, client).push({ clock, len: struct.length });
   }
   const deletions: Deletion[] = [];
   for (const [client, ranges] of ds.clients) {

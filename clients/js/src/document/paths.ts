@@ -1,5 +1,6 @@
 // The paths of places in a document that does not change meanwhile.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import type { Path } from "./changes.js";
 import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
@@ -138,7 +139,7 @@ export class Paths {
     if (!item) return 0;
     const list = item.parent as Y.AbstractType<unknown>;
     if (list._length > this.lengthMax) return -1;
-    const indexer = this.indexers.get(list) ?? this.indexers.set(list, indexerOf(list)).get(list)!;
+    const indexer = valueIn(this.indexers, list, () => indexerOf(list));
     return indexer(item) + (item.deleted ? 0 : id.clock - item.id.clock);
   }
 }

@@ -1,4 +1,5 @@
 // Finds a record by its key member, in another list or after its removal. src/content/source.hpp has the same rule.
+import { valueIn } from "../base/maps.js";
 import { KEY_NAMES, keyOf } from "./content.js";
 
 /** A key that more records have identifies none of them. */
@@ -30,8 +31,7 @@ export class RecordsByKey<T> {
   /** Does nothing if `record` has no key. */
   add(record: object, value: T): void {
     const key = recordKey(record);
-    if (key !== undefined)
-      (this.records.get(key) ?? this.records.set(key, new Map()).get(key)!).set(value, record);
+    if (key !== undefined) valueIn(this.records, key, () => new Map()).set(value, record);
   }
 
   /** The only record that has the key of `record`, and that `record` fits. */

@@ -1,5 +1,6 @@
 // Finds the records that contain the writes of an update.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import { rangeOf, structsIn, unitsIn } from "./updates.js";
 
 export const holderOf = (item: Y.Item): Y.Item | null =>
@@ -15,7 +16,7 @@ export const isRecord = (struct: unknown): struct is Y.Item =>
 const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();
 
 export function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
-  const surroundings = known.get(doc) ?? known.set(doc, new WeakMap()).get(doc)!;
+  const surroundings = valueIn(known, doc, () => new WeakMap());
   if (!surroundings.has(update)) {
     const { structs, ds } = Y.decodeUpdate(update);
     const holders = new Set<Y.Item>();

@@ -1,6 +1,7 @@
 // Finds indexes and changes in the lists and texts of a document, without walking them from the start.
 // docs/internals/decisions/0114-cost-follows-the-change.md explains the design.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import { itemsAround } from "./live_items.js";
 import { clientsOf } from "./single_writes.js";
 import { firstEndingAfter, itemAt, tailsSince } from "./updates.js";
@@ -106,7 +107,7 @@ export function stepsOf(sequence: Sequence, transaction: Y.Transaction): Step[] 
 }
 
 function cacheOf(sequence: Sequence): NonNullable<ReturnType<typeof caches.get>> {
-  return caches.get(sequence) ?? caches.set(sequence, { landmarks: new Map() }).get(sequence)!;
+  return valueIn(caches, sequence, () => ({ landmarks: new Map() }));
 }
 
 /** Whether the cache has seen all changes of `sequence`, but for those of `except`. Yjs lists none for a new or deleted type. */

@@ -2,6 +2,8 @@
 // docs/internals/crdt.md.
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
+import { randomId } from "../base/random.js";
 
 /** A range of one client's ids, without `to`. */
 export interface Ids {
@@ -27,11 +29,12 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
 const collectsAll = (): boolean => true;
 
 /** An object's first document. Its successors take over its `gcFilter`, and Yjs's default one would keep it alive. */
-export const firstDocument = (): Y.Doc => new Y.Doc({ gcFilter: collectsAll });
+export const firstDocument = (): Y.Doc => new Y.Doc({ gcFilter: collectsAll, guid: randomId() });
 
 /** A new document with these updates. */
 export function documentOf(updates: Uint8Array[]): Y.Doc {
-  const doc = new Y.Doc();
+  // Yjs's own ID takes 31 calls for random numbers.
+  const doc = new Y.Doc({ guid: randomId() });
   doc.transact(() => updates.forEach((update) => Y.applyUpdate(doc, update)));
   return doc;
 }
@@ -62,7 +65,7 @@ export function deletionsFrom(units: Units[]): Deletions {
   let isSorted = true;
   for (const { client, clock, len } of units) {
     if (len <= 0) continue;
-    const ranges = clients.get(client) ?? clients.set(client, []).get(client)!;
+    const ranges = listIn(clients, client);
     const last = ranges.at(-1);
     if (last && clock >= last.clock && clock <= last.clock + last.len) last.len = Math.max(last.len, clock + len - last.clock);
     else ranges.push({ clock, len });

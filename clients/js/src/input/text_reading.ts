@@ -1,5 +1,6 @@
 // The characters of a string member at one time, and where they are at a later time.
 import type * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { isText, spliceOf, units } from "../document/difference.js";
 import { commonSubsequence, forEachGap, longestChain, unpaired } from "../document/sequence.js";
 import type { Pairing } from "../document/sequence.js";
@@ -26,7 +27,7 @@ export class TextReading {
     for (let item = this.text?._start, index = 0; item; item = item.right) {
       if (item.deleted || !item.countable) continue;
       const { client, clock } = item.id;
-      (this.runs.get(client) ?? this.runs.set(client, []).get(client)!).push({
+      listIn(this.runs, client).push({
         clock,
         len: item.length,
         index,

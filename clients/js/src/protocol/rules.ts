@@ -36,6 +36,7 @@ interface Written {
   priority?: number;
 }
 
+/** @shortKeys */
 interface Rule {
   name: string;
   allows: boolean;

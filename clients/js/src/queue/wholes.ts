@@ -1,6 +1,7 @@
 // Divides the update of a turn into its edits. If the hub accepted only some writes of an edit, a value
 // would be half assigned, or a moved record would be removed but not inserted.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { hasContent, insertionsOf } from "../document/insertions.js";
 import { deletionsFrom, inside, outside, rangeOf, unitAt, unitsIn } from "../document/updates.js";
 import type { Deletions, Struct, Units, Whole } from "../document/updates.js";
@@ -136,8 +137,6 @@ function overlapping<T>(things: T[], unitsOf: (thing: T) => Units[]): T[][] {
     if (range.clock + range.len > end) furthest = range;
   }
   const groups = new Map<number, T[]>();
-  things.forEach((thing, at) =>
-    (groups.get(rootOf(at)) ?? groups.set(rootOf(at), []).get(rootOf(at))!).push(thing),
-  );
+  things.forEach((thing, at) => listIn(groups, rootOf(at)).push(thing));
   return [...groups.values()];
 }

@@ -22,7 +22,10 @@ import { newContainers, Sources } from "./sources.js";
 import type { Type } from "./targets.js";
 import { entriesIn } from "./translation.js";
 
-/** A decoded edit. `totals` are those of its structs that set a counter's running total. */
+/**
+ * A decoded edit. `totals` are those of its structs that set a counter's running total.
+ * @shortKeys
+ */
 export interface EditContent {
   structs: Y.Item[];
   ds: Deletions;

@@ -2,6 +2,7 @@
 // rejection, a rival, a compaction, a changed view, a restore, or another tab's rebuild.
 // docs/internals/decisions/0031-edits-after-a-rejection.md has the reasons.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import { SynclineError } from "../base/error.js";
 import { clocksOf, isMark } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
@@ -79,6 +80,7 @@ export interface Rebased {
   crossings: Crossing[];
 }
 
+/** @shortKeys */
 type Treatment =
   | { kind: "divide"; edits: Queued[] }
   /** `dropsParts`: it is rejected because it would drop parts that its author did not see. */
@@ -271,7 +273,7 @@ export class Rebase {
   }
 
   private decode(item: Queued): Decoded {
-    return this.decoded.get(item) ?? this.decoded.set(item, Y.decodeUpdate(item.update)).get(item)!;
+    return valueIn(this.decoded, item, () => Y.decodeUpdate(item.update));
   }
 
   /** What a trial sends for `item` if the hub has it, and may have denied it. */

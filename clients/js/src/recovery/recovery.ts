@@ -57,6 +57,7 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
+/** @shortKeys */
 type Stage =
   /** The rebuild waits for the hub's state. */
   | { phase: "due" }

@@ -1,6 +1,7 @@
 // Keeps the amounts of rejected edits out of a counter. A writer stores its part as a running total, so
 // each later addition also contains a rejected amount, or one that a restore has undone.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import { isTotal } from "../document/counter_totals.js";
 import { valueAt } from "../document/insertions.js";
 import { documentOf } from "../document/updates.js";
@@ -87,7 +88,7 @@ export class RejectedAmounts {
   }
 
   private partAt(counter: Type, key: string): Part {
-    const parts = this.parts.get(counter) ?? this.parts.set(counter, new Map()).get(counter)!;
+    const parts = valueIn(this.parts, counter, () => new Map());
     if (!parts.has(key))
       parts.set(key, {
         total: Number(memberOf(counter, key) ?? 0),

@@ -9,7 +9,7 @@ import { deletionsFrom, itemAt, unitsIn } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
 import type { Creation } from "../writing/tentative/marks.js";
 import { mergeCreation, structFinderOf } from "../writing/tentative/merge.js";
-import type { StructFinder, Yield } from "../writing/tentative/merge.js";
+import type { Merge, StructFinder, Yield } from "../writing/tentative/merge.js";
 import { sameKind } from "../writing/tentative/rivals.js";
 import type { Edit } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
@@ -128,7 +128,7 @@ export class RivalMerges {
     };
     // After an earlier creation of this writer, the rival's deleted content may be its own.
     const mayDrop = !targets.rivals.has(rival);
-    const merge = { give, wasDeleted, drops: mayDrop ? drops : undefined };
+    const merge: Merge = { give, wasDeleted, drops: mayDrop ? drops : undefined };
     const merges = !isReplaced && mergeCreation(creation, within, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.

@@ -1,5 +1,6 @@
 // Finds the place in a rebuilt document for a struct of an old one.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { idKey, placeOf } from "../document/insertions.js";
 import type { Place } from "../document/insertions.js";
 import { firstEndingAfter, itemAt } from "../document/updates.js";
@@ -142,7 +143,7 @@ export class Targets {
   }
 
   private remember({ id: { client, clock }, length }: Y.Item, target: Target): void {
-    const structs = this.known.get(client) ?? this.known.set(client, []).get(client)!;
+    const structs = listIn(this.known, client);
     const at = firstEndingAfter(structs, clock);
     structs.splice(at, structs[at]?.clock === clock ? 1 : 0, { clock, len: length, target });
   }

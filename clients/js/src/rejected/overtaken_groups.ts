@@ -1,6 +1,7 @@
 // Divides overtaken work into reports, so that a write that cannot be resumed blocks no unrelated one. A report has the
 // work in one record, and in the records that an edit has changed with it. src/sync/recovery/overtaken_groups.cpp does the same.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { idKey } from "../document/insertions.js";
 import { deletionsFrom, inside, itemAt, rangeOf, structsIn, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
@@ -34,7 +35,7 @@ export function groupBy<T>(values: T[], keyOf: (value: T) => unknown): T[][] {
   const groups = new Map<unknown, T[]>();
   for (const value of values) {
     const key = keyOf(value);
-    (groups.get(key) ?? groups.set(key, []).get(key)!).push(value);
+    listIn(groups, key).push(value);
   }
   return [...groups.values()];
 }

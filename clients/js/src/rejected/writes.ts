@@ -1,5 +1,6 @@
 // Describes an update by paths and values, so that a program can inspect an edit that was undone.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import type { Path } from "../document/changes.js";
 import { keyMemberOf } from "../document/element_index.js";
 import {
@@ -97,8 +98,7 @@ function nestingOf(insertions: Insertion[], selected: Set<string>): Nesting {
   const formats: Insertion[] = [];
   for (const insertion of insertions) {
     const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
-    if (selected.has(parent))
-      (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
+    if (selected.has(parent)) listIn(children, parent).push(insertion);
     else if (selected.has(idKey(insertion.struct.id)))
       (insertion.struct.countable ? outermost : formats).push(insertion);
   }

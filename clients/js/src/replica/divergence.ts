@@ -9,6 +9,7 @@ import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "../recover
 import { holdsRejected } from "../recovery/unnoticed.js";
 import type { Findings } from "./plan.js";
 
+/** @shortKeys */
 interface LocalCopy {
   url: string;
   doc: Y.Doc;

@@ -16,7 +16,10 @@ import { keptAgainst } from "../recovery/unnoticed.js";
 import { precedes, writerOf } from "../storage/journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "../storage/journal.js";
 
-/** What the intake needs from a replica. */
+/**
+ * What the intake needs from a replica.
+ * @shortKeys
+ */
 export interface Recipient {
   readonly outbox: Outbox;
   readonly recovery: Recovery;

@@ -212,8 +212,8 @@ export class Replica {
       own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyStoredBase(updates);
     const { recovery, doc } = this;
     const { incarnation } = this.lineage;
-    const recipient = { outbox, recovery, journal: this.journal!, doc, incarnation, apply };
-    const needsRebuild = takeIn(copy, recipient, all);
+    const journal = this.journal!;
+    const needsRebuild = takeIn(copy, { outbox, recovery, journal, doc, incarnation, apply }, all);
     if (all) this.unapplied = needsRebuild ? copy : null;
     if (needsRebuild) recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);

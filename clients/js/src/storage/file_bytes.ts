@@ -7,7 +7,10 @@ import type { FileContent } from "../protocol/file_content.js";
 import type { FileReference } from "../protocol/files.js";
 import type { RecordChange } from "./storage.js";
 
-/** The part of store.ts that files use. */
+/**
+ * The part of store.ts that files use.
+ * @shortKeys
+ */
 export interface PartStore {
   put(url: string, key: string, value: null): void;
   readOne(url: string, key: string): Promise<Uint8Array | undefined>;

@@ -8,6 +8,10 @@ import { holdsUnsent } from "./unsent_index.js";
 
 type RecordName = Pick<RecordChange, "url" | "key">;
 
+interface RecordSource<K, V> {
+  getAllRecords?(options: { query: IDBKeyRange }): IDBRequest<{ key: K; value: V }[]>;
+}
+
 const RECORDS = "records";
 
 /** Milliseconds that a tab waits for a lock. Its holder may be frozen in the background. */
@@ -41,6 +45,7 @@ class IndexedDbStorage implements Storage {
   readonly mayBlock = true;
   private database: Promise<IDBDatabase> | null = null;
   private opened: IDBDatabase | null = null;
+  private latest: IDBObjectStore | null = null;
   /** Whether the browser has ended the last connection. The database may be another one since. */
   private isLost = false;
   /** Reaches the other tabs. A channel does not receive its own messages. */
@@ -59,11 +64,12 @@ class IndexedDbStorage implements Storage {
     this.rescued = new Rescued(name);
   }
 
-  async keys(): Promise<[string, string][]> {
+  async keys(skipped = " "): Promise<[string, string][]> {
     const unwritten = (await this.writeRescued()) ?? [];
-    const keys = (await result((await this.records("readonly")).getAllKeys())).filter(
-      Array.isArray,
-    ) as [string, string][];
+    const records = await this.records("readonly");
+    const ranges = [IDBKeyRange.bound([], [skipped]), IDBKeyRange.lowerBound([skipped, []])];
+    const found = await Promise.all(ranges.map((range) => result(records.getAllKeys(range))));
+    const keys = found.flat() as [string, string][];
     const stored = keys.map(([url, key]) => ({ url, key, value: true }));
     this.askToPersist(stored);
     if (unwritten.length === 0) return keys;
@@ -221,8 +227,9 @@ class IndexedDbStorage implements Storage {
     durability: IDBTransactionDurability = "strict",
   ): Promise<IDBObjectStore> {
     const begin = (database: IDBDatabase): IDBObjectStore =>
-      database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
+      this.share(database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS));
     const database = await this.connect();
+    if (mode === "readonly" && this.latest?.transaction.mode === mode) return this.latest;
     try {
       return begin(database);
     } catch (error) {
@@ -231,6 +238,12 @@ class IndexedDbStorage implements Storage {
       if (mode === "readwrite") throw error;
       return begin(await this.connect());
     }
+  }
+
+  /** Reads that begin together use one transaction. */
+  private share(records: IDBObjectStore): IDBObjectStore {
+    queueMicrotask(() => (this.latest = null));
+    return (this.latest = records);
   }
 
   private connect(): Promise<IDBDatabase> {
@@ -263,6 +276,9 @@ function lastOfEach<T extends RecordName>(changes: T[]): T[] {
 }
 
 async function entriesIn<K, V>(records: IDBObjectStore, range: IDBKeyRange): Promise<[K, V][]> {
+  // Where a browser has it, it takes half the time.
+  const both = (records as RecordSource<K, V>).getAllRecords?.({ query: range });
+  if (both) return (await result(both)).map(({ key, value }) => [key, value]);
   const [keys, values] = await Promise.all([
     result(records.getAllKeys(range)),
     result(records.getAll(range)),
@@ -288,6 +304,10 @@ function completion(transaction: IDBTransaction): Promise<unknown> {
 function result<T>(request: IDBRequest<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
+    request.onerror = (event) => {
+      // The other reads of its transaction go on.
+      event.preventDefault();
+      reject(request.error);
+    };
   });
 }

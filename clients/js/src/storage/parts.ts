@@ -20,9 +20,13 @@ export function urlIn(prefix: string, stored: string): string {
   return stored !== LIST && stored.slice(0, start) === prefix ? stored.slice(start) : "";
 }
 
-/** The URL and key of each record of a part. */
-export async function keysIn(storage: Storage, prefix: string): Promise<[string, string][]> {
-  return (await storage.keys())
+/** The URL and key of each record of a part. Those of the URL `skipped` may be missing. */
+export async function keysIn(
+  storage: Storage,
+  prefix: string,
+  skipped?: string,
+): Promise<[string, string][]> {
+  return (await storage.keys(skipped && prefix + skipped))
     .map(([url, key]): [string, string] => [urlIn(prefix, url), key])
     .filter(([url]) => url);
 }

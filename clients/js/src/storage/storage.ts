@@ -21,8 +21,8 @@ export interface Storage {
    * A syncer then works on without the storage until it answers. It may call `write` without changes.
    */
   readonly mayBlock?: boolean | undefined;
-  /** Lists the URL and key of every record. */
-  keys(): Promise<[url: string, key: string][]>;
+  /** Lists the URL and key of every record. It may leave out those whose URL is `skipped`. */
+  keys(skipped?: string): Promise<[url: string, key: string][]>;
   /** Reads the records of one object, by key. If the key `only` is given, it may leave out the others. */
   read(url: string, only?: string): Promise<Map<string, Uint8Array>>;
   /** Makes all of the changes or none, and resolves when they are durable. */

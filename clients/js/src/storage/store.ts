@@ -3,6 +3,7 @@ import { SynclineError } from "../base/error.js";
 import { decodeRecord, KEPT_FILE } from "../base/records.js";
 import { deleteParts } from "./file_bytes.js";
 import type { RecordChange, RecordNotice, Storage } from "./storage.js";
+import { ROWS } from "./stored_rows.js";
 import { protect, replacesCopy } from "./unread_copy.js";
 import { UnsentIndex } from "./unsent_index.js";
 import { Cleared } from "./users.js";
@@ -153,10 +154,10 @@ export class Store {
     return this.save();
   }
 
-  /** Lists the URL and key of every record, as it will be once the changes so far are written. */
+  /** Lists the URL and key of every record, as it will be once the changes so far are written. Rows may be missing. */
   async keys(): Promise<[string, string][]> {
     const unwritten = new Map([...this.writing, ...this.waiting]);
-    const stored = await this.watchdog.optional(() => repeated(() => this.storage.keys()));
+    const stored = await this.watchdog.optional(() => repeated(() => this.storage.keys(ROWS)));
     if (unwritten.size === 0) return stored;
     const keys = stored.filter(([url, key]) => !unwritten.has(`${url} ${key}`));
     for (const { url, key, value } of unwritten.values()) if (value) keys.push([url, key]);

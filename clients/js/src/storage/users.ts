@@ -33,12 +33,16 @@ const PROBES_AT_ONCE = 16;
 /** Claims that differ between two tokens of one user. */
 const PER_TOKEN_CLAIMS = ["exp", "iat", "nbf", "jti", "sid", "nonce", "auth_time", "at_hash"];
 
+/** @shortKeys */
 interface Part extends ChosenPart {
   prefix: string;
   /** The URL of the list of users. */
   list: string;
   /** Why the user's record could not be stored, or null once it is. */
   failure: { cause: unknown } | null;
+  /** The reads of the user's record. */
+  lastRead?: Promise<unknown>;
+  nextRead?: Promise<Map<string, Uint8Array>> | undefined;
 }
 
 /** Ends a call that found the user's records gone. The call may be repeated once they are written again. */
@@ -155,9 +159,9 @@ export class UserStorage implements Storage {
     }
   }
 
-  async keys(): Promise<[string, string][]> {
+  async keys(skipped?: string): Promise<[string, string][]> {
     const part = await this.part();
-    const keys = await keysIn(this.storage, part.prefix);
+    const keys = await keysIn(this.storage, part.prefix, skipped);
     await this.verify(part);
     return keys;
   }
@@ -248,7 +252,7 @@ export class UserStorage implements Storage {
     if (part.failure && (this.isWiped || part.failure.cause instanceof Cleared))
       throw part.failure.cause;
     if (part.failure) return;
-    const record = (await this.storage.read(part.list, part.id)).get(part.id);
+    const record = (await this.readUser(part)).get(part.id);
     const user = record && decodeRecord<User>(record);
     if (user?.wiped && user.mark === part.user.mark) this.noteWipe(part);
     // Another tab may have given a part without a user to the one who has signed in there.
@@ -260,6 +264,14 @@ export class UserStorage implements Storage {
       this.handlers.cleared();
     }
     throw new Cleared();
+  }
+
+  /** The calls that are made during one read share the next. */
+  private readUser(part: Part): Promise<Map<string, Uint8Array>> {
+    return (part.nextRead ??= Promise.allSettled([part.lastRead]).then(() => {
+      part.nextRead = undefined;
+      return (part.lastRead = this.storage.read(part.list, part.id));
+    }));
   }
 
   private noteWipe(part: Part): never {

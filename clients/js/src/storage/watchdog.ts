@@ -133,7 +133,7 @@ export class Watchdog {
 
   private watched(storage: Storage): Storage {
     return {
-      keys: () => this.track(storage.keys()),
+      keys: (skipped) => this.track(storage.keys(skipped)),
       read: (url, only) => this.track(storage.read(url, only)),
       write: (changes) => this.track(storage.write(changes)),
       // Every other call waits for the list of users, whose lock is held only briefly.

@@ -21,7 +21,10 @@ export const DERIVING_METHODS = [
   "with",
 ];
 
-/** The elements of a list at one time, as views or as snapshots. */
+/**
+ * The elements of a list at one time, as views or as snapshots.
+ * @shortKeys
+ */
 export interface ListReading {
   node: ListNode;
   ids: Y.ID[];

@@ -3,6 +3,7 @@
 // It encodes them itself instead of listening to "update", because Yjs would then encode every write
 // of a view, although all writes of a turn leave as one update.
 import * as Y from "yjs";
+import { listIn } from "../base/maps.js";
 import { collectInBulk, collectInBulkAfter } from "../document/bulk_deletions.js";
 import type { Container } from "../document/json.js";
 import { followSequences } from "../document/sequences.js";
@@ -162,7 +163,7 @@ export class LocalUpdates {
       return;
     const { clients } = this.open(transaction).deletions;
     for (const [client, ranges] of transaction.deleteSet.clients) {
-      const all = clients.get(client) ?? clients.set(client, []).get(client)!;
+      const all = listIn(clients, client);
       for (const { clock, len } of ranges) {
         const last = all.at(-1);
         if (last && last.clock + last.len === clock) last.len += len;

@@ -188,7 +188,7 @@ export class CopyRows {
     const { lineage, rights, selection } = replica;
     const proposed = lineage.confirmed ? null : lineage.creation;
     const facts = proposed ? null : rights.metadata;
-    const copy = {
+    const copy: CopyContent = {
       content: doc,
       heldPaths: selection.held,
       facts,

@@ -28,7 +28,7 @@ import type { Session } from "../session.js";
 import type { Subscription } from "../subscription.js";
 import type { Subscriptions } from "../subscriptions.js";
 import { digestWith } from "./copy_rows.js";
-import type { CopyRows } from "./copy_rows.js";
+import type { CopyContent, CopyRows } from "./copy_rows.js";
 import { union } from "./rows.js";
 import type { Row, Rows } from "./rows.js";
 
@@ -266,7 +266,7 @@ export class Fetcher {
     const { url } = listed;
     const own = firstCopy(url, answer);
     const content = documentOf(answer.missing.map(({ update }) => unmarked(update)));
-    const copy = {
+    const copy: CopyContent = {
       content,
       heldPaths: null,
       facts: metadataOf(answer),

@@ -146,7 +146,7 @@ export class Sources implements HubListOwner {
   private add(hubList: HubList, limit: number): Source {
     const { rows, session } = this;
     const { id, isStored, request, pages } = hubList;
-    const source = {
+    const source: Source = {
       hubList,
       keeper: new Keeper(hubList, rows, this.fetcher),
       owners: new Set<View>(),

@@ -86,7 +86,14 @@ export class View {
     const { more, total, members } = hubList.lastPage;
     const { ranks, placed, rows } = this;
     const isPartial = more && this.isAsked && (hubList.isFollowing || !isCovered);
-    let count = ranks.length;
+    // An object that the hub could not test is listed, but is no match.
+    const untested = [...hubList.errors].filter(
+      ([url, { code, reason }]) =>
+        (code !== 413 || reason === "untested") &&
+        placed.has(url) &&
+        this.errorOf(rows.all.get(url)!),
+    );
+    let count = ranks.length - untested.length;
     if (isPartial && this.selector.counts && total !== null) {
       const created = [...rows.ahead.keys()].filter(
         (url) => placed.has(url) && rows.all.get(url)?.isNew,

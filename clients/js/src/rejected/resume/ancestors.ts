@@ -1,6 +1,7 @@
 // The types between a root and the types that rejected edits have changed. They are the same in all
 // versions, so a timeline integrates only the items on the way, and reads their siblings from the local document.
 import * as Y from "yjs";
+import { valueIn } from "../../base/maps.js";
 import { placeOf, valueAt } from "../../document/insertions.js";
 import { itemAt } from "../../document/updates.js";
 import type { Type } from "../../document/version.js";
@@ -12,10 +13,7 @@ export class Ancestors {
   constructor(changed: ReadonlySet<Type>) {
     for (let type of changed) {
       for (; type.parent && !changed.has(type.parent); type = type.parent) {
-        (
-          this.holders.get(type.parent) ??
-          this.holders.set(type.parent, new Set()).get(type.parent)!
-        ).add(type._item!);
+        valueIn(this.holders, type.parent, () => new Set()).add(type._item!);
       }
     }
   }

@@ -1,5 +1,6 @@
 // Leaves out the writes of a report that its other writes take back. A report neither lists nor repeats those.
 import * as Y from "yjs";
+import { listIn } from "../../base/maps.js";
 import { itemsIn } from "../../document/insertions.js";
 import { itemAt, structsIn } from "../../document/updates.js";
 import { textOf, valueOf } from "../../document/version.js";
@@ -45,7 +46,7 @@ export function cancelledWrites(
       // An empty splice stands for changes of formats.
       const len = write.removed || write.inserted.length || 1;
       if (!structsIn(doc, { ...id, len }).every((each) => isVoid(each as Y.Item))) listed.add(type);
-      else (voidSplices.get(type) ?? voidSplices.set(type, []).get(type)!).push(write);
+      else listIn(voidSplices, type).push(write);
     }
   }
   // A list or text that has changed needs a write. After a redo, that may be the removal of a copy.

@@ -1,6 +1,7 @@
 // Finds the list elements of a document by their keys. A program may resume a report for each of thousands
 // of records, so the index outlives a patch, and reads only the structs that are new since its last search.
 import * as Y from "yjs";
+import { valueIn } from "../../base/maps.js";
 import { KEY_NAMES } from "../../document/content.js";
 import { identityOf, keyMemberOf } from "../../document/element_index.js";
 import { idKey, valueAt } from "../../document/insertions.js";
@@ -39,15 +40,11 @@ export function keyedRecords(root: Type, identity: string): Found[] {
 
 function candidatesIn(doc: Y.Doc): Map<string, Map<string, Y.ID>> {
   const transaction = openTransaction(doc)!;
-  const index =
-    indexes.get(doc) ?? indexes.set(doc, { clocks: new Map(), ids: new Map() }).get(doc)!;
+  const index = valueIn(indexes, doc, () => ({ clocks: new Map(), ids: new Map() }));
   const add = (record: unknown, id: Y.ID): void => {
     if (!keyMemberOf(record, CURRENT)) return;
     const identity = identityOf(record, CURRENT);
-    (index.ids.get(identity) ?? index.ids.set(identity, new Map()).get(identity)!).set(
-      idKey(id),
-      id,
-    );
+    valueIn(index.ids, identity, () => new Map()).set(idKey(id), id);
   };
   for (const { structs } of tailsSince(doc, transaction.meta.get(indexes) ?? index.clocks)) {
     for (const item of structs) {

@@ -1,5 +1,6 @@
 // Makes the patch of a rejected edit, from the versions before and after it.
 import * as Y from "yjs";
+import { valueIn } from "../../base/maps.js";
 import { TUPLE_MAX } from "../../document/content.js";
 import type { Members } from "../../document/content.js";
 import { isTotal } from "../../document/counter_totals.js";
@@ -53,7 +54,7 @@ export function surroundingsOf(
 ): Surroundings {
   const indexes = new Map<Type, ElementIndex>();
   const indexOf = (root: Type): ElementIndex =>
-    indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
+    valueIn(indexes, root, () => new ElementIndex(root, first));
   let searches = 0;
   return {
     isWithdrawn,
@@ -99,7 +100,7 @@ export class PatchBuilder {
   add(item: Y.Item | null): void {
     if (!item) return void (this.isComplete = false);
     const [type, key] = [item.parent as Type, item.parentSub];
-    const keys = this.places.get(type) ?? this.places.set(type, new Set()).get(type)!;
+    const keys = valueIn(this.places, type, () => new Set());
     if (keys.has(key) || this.isChangedWhole(type)) return;
     keys.add(key);
     const node = this.nodeOf(type);
@@ -213,13 +214,12 @@ export class PatchBuilder {
 
   private textOf(value: unknown): string {
     const { texts } = this.surroundings;
-    return texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
+    return valueIn(texts, value, () => identityOf(value, this.before));
   }
 
   private indexOf(element: Type): number {
     const list = element.parent!;
-    const lists =
-      positions.get(this.after) ?? positions.set(this.after, new Map()).get(this.after)!;
+    const lists = valueIn(positions, this.after, () => new Map());
     if (!lists.has(list)) {
       // Most versions have one patch, in one record.
       lists.set(list, null);

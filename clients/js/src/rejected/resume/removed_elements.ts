@@ -1,6 +1,7 @@
 // Finds the elements that a rejected splice removes, in a list that may have changed since.
 // src/object/resume/removed_elements.cpp has the same rules.
 import * as Y from "yjs";
+import { valueIn } from "../../base/maps.js";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
 import { keyMemberOf } from "../../document/element_index.js";
 import { idKey } from "../../document/insertions.js";
@@ -38,7 +39,7 @@ export function removalSearch(
       .slice(index, index + removed.length)
       .some(({ id }) => seen?.includes(idKey(id)));
   const hashFor = (value: unknown): string =>
-    hashes.get(value) ?? hashes.set(value, hashOf(CURRENT.json(value))).get(value)!;
+    valueIn(hashes, value, () => hashOf(CURRENT.json(value)));
   const guess = (at: number): number => {
     if (at >= 0 && !keyMemberOf(list.get(at), CURRENT) && !isOwn(list, at)) throw unclear(pointer);
     return at;

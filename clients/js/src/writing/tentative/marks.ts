@@ -2,6 +2,7 @@
 // docs/internals/decisions/0075-tentative-writes.md explains what they yield to.
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
+import { listIn } from "../../base/maps.js";
 import { idKey } from "../../document/insertions.js";
 import {
   deletionsFrom,
@@ -106,7 +107,7 @@ export class MarkIndex {
   constructor(marks: Mark[]) {
     for (const mark of marks.slice().sort((a, b) => a.clock - b.clock)) {
       const { client, clock, len } = mark;
-      const ranges = this.ranges.get(client) ?? this.ranges.set(client, []).get(client)!;
+      const ranges = listIn(this.ranges, client);
       const last = ranges.at(-1);
       ranges.push({ clock, len: Math.max(len, last ? last.clock + last.len - clock : 0), mark });
     }

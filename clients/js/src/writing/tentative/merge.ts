@@ -1,6 +1,7 @@
 // Pairs the initial content of a container with the content of its rival.
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
+import { listIn } from "../../base/maps.js";
 import { fingerprint, isTuple, KEY_NAMES, keyOf, sameKey } from "../../document/content.js";
 import { units } from "../../document/difference.js";
 import { idKey } from "../../document/insertions.js";
@@ -18,6 +19,7 @@ type List = Y.Array<unknown> | Y.XmlFragment;
 /** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. A member comes with its value. */
 export type Yield = (ours: Y.ID, theirs: Y.ID | null, value?: unknown) => void;
 
+/** @shortKeys */
 export interface Merge {
   give: Yield;
   /** The writer had deleted the rival. Plain members and positions are then newer, and do not yield. */
@@ -34,7 +36,7 @@ export function structFinderOf(update: Uint8Array): StructFinder {
   const clients = new Map<number, { clock: number; len: 1; struct: Struct }[]>();
   for (const struct of Y.decodeUpdate(update).structs) {
     const { client, clock } = struct.id;
-    (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len: 1, struct });
+    listIn(clients, client).push({ clock, len: 1, struct });
   }
   return ({ client, clock, len }) => {
     const starts = clients.get(client) ?? [];

@@ -1,5 +1,6 @@
 // Finds the rivals of tentative writes in other clients' updates.
 import * as Y from "yjs";
+import { listIn } from "../../base/maps.js";
 import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "../../document/insertions.js";
 import type { Insertion, Place } from "../../document/insertions.js";
 import {
@@ -53,7 +54,7 @@ export class Rivals {
         if (origin && item.parentSub === null) origins.push(unitAt(origin));
         if (mark.kind !== "creation") continue;
         const slot = slotOf(placeOf(item), item);
-        (this.creations.get(slot) ?? this.creations.set(slot, []).get(slot)!).unshift(mark);
+        listIn(this.creations, slot).unshift(mark);
       }
     }
     this.origins = deletionsFrom(origins);
