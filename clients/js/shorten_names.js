@@ -1,11 +1,12 @@
 // @ts-check
-// Shortens the member names of internal classes, and of the interfaces with the tag `@shortKeys`, in the
+// Shortens the names of internal members, and the keys of the interfaces with the tag `@shortKeys`, in the
 // compiled ES modules. A program's minifier cannot do that.
 // docs/internals/decisions/0119-npm-package.md has the conditions under which a name is safe to change.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { build } from "esbuild";
 import ts from "typescript";
+import { compress, toArrows } from "./compress.js";
 
 /** Members of internal classes that tests use. */
 const READ_BY_TESTS = [
@@ -14,6 +15,7 @@ const READ_BY_TESTS = [
   "forbidding",
   "finds",
   "frozen",
+  "holds",
   "isAt",
   "isValid",
   "judges",
@@ -24,15 +26,17 @@ const READ_BY_TESTS = [
   "read",
   "recovery",
   "replaced",
+  "replica",
+  "requests",
   "rewind",
   "runsIn",
+  "subscriptions",
   "takeBack",
   "use",
   "watchers",
-  "wire",
 ];
-/** The declarations of JavaScript, the DOM and Yjs. */
-const FOREIGN_TYPES = /node_modules\/(typescript|yjs|y-protocols|lib0)\//;
+/** The declarations of JavaScript and Yjs. Those of the DOM count only where the client uses them. */
+const FOREIGN_TYPES = /node_modules\/(typescript\/lib\/lib\.es|yjs\/|y-protocols\/|lib0\/)/;
 /** Frequent letters come first, and compress best. */
 const LETTERS = [..."etnrsioacldhupfmgybwvkxjqzETNRSIOACLDHUPFMGYBWVKXJQZ"];
 
@@ -43,7 +47,7 @@ const config = ts.parseJsonConfigFileContent(
   {},
   resolve("tsconfig.json"),
 );
-const program = ts.createProgram(config.fileNames, config.options);
+const program = ts.createProgram(config.fileNames, { ...config.options, declaration: false });
 const checker = program.getTypeChecker();
 const sources = program.getSourceFiles().filter((file) => !file.isDeclarationFile);
 
@@ -63,7 +67,7 @@ const publicSymbols = sources
   .flatMap((file) => checker.getSymbolAtLocation(file) ?? [])
   .flatMap((entryPoint) => checker.getExportsOfModule(entryPoint));
 
-/** The exported classes and their ancestors. A program's subclass must not meet a short name. */
+/** The exported classes and their ancestors. */
 function publicClasses() {
   const types = publicSymbols.map((symbol) => checker.getDeclaredTypeOfSymbol(symbol));
   for (const type of types) types.push(...(type.getBaseTypes() ?? []));
@@ -100,6 +104,15 @@ const isPrivate = (member) => (ts.getCombinedModifierFlags(member) & ts.Modifier
  * @param {string} tag
  */
 const hasTag = (node, tag) => ts.getJSDocTags(node).some(({ tagName }) => tagName.text === tag);
+
+/**
+ * Whether this declares a class's member that is not for programs.
+ * @param {ts.Declaration} member
+ */
+const isHidden = (member) =>
+  !member.getSourceFile().isDeclarationFile &&
+  ts.isClassLike(ownerOf(member)) &&
+  (isPrivate(member) || hasTag(member, "internal"));
 
 /**
  * The types of the arguments that `call` may store, send or list the keys of.
@@ -169,8 +182,7 @@ function isShortKey(declaration) {
   const { parent } = declaration;
   if (exposed.has(declaration)) return false;
   if (!ts.isObjectLiteralExpression(parent)) {
-    const owner = ts.findAncestor(parent, ts.isInterfaceDeclaration);
-    return owner !== undefined && hasTag(owner, "shortKeys");
+    return ts.findAncestor(parent, (owner) => hasTag(owner, "shortKeys")) !== undefined;
   }
   const expected = checker.getContextualType(parent)?.getNonNullableType();
   const key = expected?.getProperty(ts.getNameOfDeclaration(declaration)?.getText() ?? "");
@@ -267,6 +279,8 @@ const reserved = new Set(READ_BY_TESTS);
 const external = new Set();
 /** The names that must have a short name of their own, since their objects have no fixed class. */
 const loose = new Set();
+/** The names of the hidden members of exported classes. A program's subclass must not meet their short names. */
+const inherited = new Set();
 /** @type {Map<ts.SourceFile, { local: string[], shared: string[] }>} The names that a module uses only for local members, and its other ones. */
 const modules = new Map();
 for (const file of program.getSourceFiles()) {
@@ -280,8 +294,8 @@ for (const file of program.getSourceFiles()) {
     const declarations = propertyAt(node);
     if (!declarations) continue;
     if (declarations.length === 0) reserved.add(node.text);
-    const keys = declarations.filter((each) => !isOfInternalClass(each));
-    if (keys.length > 0) (keys.every(isShortKey) ? loose : external).add(node.text);
+    for (const key of declarations.filter((each) => !isOfInternalClass(each)))
+      (isHidden(key) ? inherited : isShortKey(key) ? loose : external).add(node.text);
     (declarations.every(isLocal) ? local : shared).add(node.text);
   }
   if (!file.isDeclarationFile)
@@ -326,34 +340,40 @@ const reused = ["", 1, 2].flatMap((round) => LETTERS.map((letter) => letter + ro
 const unique = LETTERS.flatMap((first) => LETTERS.map((second) => first + second)).filter(
   (name) => !external.has(name) && !reserved.has(name),
 );
+const marked = reused.map((name) => `${name}$`);
 for (const name of loose)
   if (!external.has(name) && !reserved.has(name) && !groups.has(name)) groups.set(name, []);
 const shortNames = new Map();
 for (const [group, classes] of groups) {
-  const short = loose.has(group)
-    ? unique.shift()
-    : reused.find((name) => !reserved.has(name) && classes.every((taken) => !taken.has(name)));
+  const short = inherited.has(group)
+    ? marked.shift()
+    : loose.has(group)
+      ? unique.shift()
+      : reused.find((name) => !reserved.has(name) && classes.every((taken) => !taken.has(name)));
   if (!short) throw new Error(`no short name is left for the member ${group}`);
   for (const taken of classes) taken.add(short);
   shortNames.set(group, short);
 }
 
+program.emit(undefined, undefined, undefined, false, { after: [toArrows] });
 for (const [file, { local, shared }] of modules) {
   const names = new Map(
     [...local, ...shared]
       .filter((name) => shortNames.has(groupOf(name, file)))
       .map((name) => [name, shortNames.get(groupOf(name, file))]),
   );
-  if (names.size === 0) continue;
   const [outfile] = ts.getOutputFileNames(config, file.fileName, false);
-  await build({
-    entryPoints: [outfile],
-    outfile,
-    allowOverwrite: true,
-    tsconfigRaw: {},
-    sourcemap: true,
-    sourcesContent: false,
-    mangleProps: new RegExp(`^(${[...names.keys()].join("|")})$`),
-    mangleCache: Object.fromEntries(names),
-  });
+  if (!outfile.endsWith(".js")) continue;
+  if (names.size > 0)
+    await build({
+      entryPoints: [outfile],
+      outfile,
+      allowOverwrite: true,
+      tsconfigRaw: {},
+      sourcemap: true,
+      sourcesContent: false,
+      mangleProps: new RegExp(`^(${[...names.keys()].join("|")})$`),
+      mangleCache: Object.fromEntries(names),
+    });
+  await compress(outfile);
 }

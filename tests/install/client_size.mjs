@@ -6,7 +6,7 @@ import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
 /** The budget. docs/reference/performance.md has the rounded size. */
-const GZIPPED_BYTES_MAX = 183_000;
+const GZIPPED_BYTES_MAX = 180_000;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";
