@@ -24,37 +24,38 @@ RecordTable::~RecordTable() {
 }
 
 void RecordTable::read(Finished done) {
-  const auto loaded =
-      [this, done = std::move(done)](const Result<std::optional<storage::Stored>>& stored) {
-        Result<void> decoded;
-        if (!stored.ok()) decoded = stored.error();
-        if (stored.ok() && *stored) decoded = decode(**stored);
-        if (decoded.ok() || decoded.error().reason() != storage::kDamaged) return done(decoded);
-        log::error("sync", key_ + " of the data file is damaged, and starts empty: " +
-                               decoded.error().message());
-        was_damaged_ = true;
-        rows_.clear();
-        row_bytes_ = log_bytes_ = 0;
-        done({});
-      };
+  const auto loaded = [this,
+                       done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
+    Result<void> decoded;
+    if (!stored.ok()) decoded = stored.error();
+    if (stored.ok() && *stored) decoded = decode(**std::move(stored));
+    if (decoded.ok() || decoded.error().reason() != storage::kDamaged) return done(decoded);
+    log::error("sync", key_ + " of the data file is damaged, and starts empty: " +
+                           decoded.error().message());
+    was_damaged_ = true;
+    rows_.clear();
+    row_bytes_ = log_bytes_ = 0;
+    done({});
+  };
   ports_.storage.load(key_, scope_.bind(loaded));
 }
 
-Result<void> RecordTable::decode(const storage::Stored& stored) {
+Result<void> RecordTable::decode(storage::Stored stored) {
   if (!stored.head.empty()) stored_format_ = stored.head.front();
   if (stored_format_ > format_)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
-  for (const storage::Record& record : stored.tail) {
-    encoding::Reader reader(record.bytes);
+  for (storage::Record& record : stored.tail) {
+    const SharedBytes owner = share(std::move(record.bytes));
+    encoding::Reader reader(*owner);
     while (!reader.at_end() && !reader.failed()) {
       // A replaced log begins with all rows, in order.
       const auto row = rows_.try_emplace(rows_.end(), std::string(text_of(reader.var_bytes())));
       const ByteView bytes = reader.var_bytes();
-      bytes.empty() ? void(rows_.erase(row)) : row->second.assign(bytes.begin(), bytes.end());
+      bytes.empty() ? void(rows_.erase(row)) : void(row->second = {bytes, owner});
     }
     if (reader.failed()) return storage::damage_error("a row is cut off");
-    log_bytes_ += record.bytes.size() + tuning::kTableRecordBytes;
+    log_bytes_ += owner->size() + tuning::kTableRecordBytes;
     seq_ = record.seq;
   }
   for (const auto& [name, bytes] : rows_) row_bytes_ += name.size() + bytes.size();
@@ -75,7 +76,8 @@ void RecordTable::set(const std::string& name, const Value& value) {
 void RecordTable::set_bytes(const std::string& name, Bytes bytes) {
   erase(name);
   row_bytes_ += name.size() + bytes.size();
-  rows_.emplace(name, std::move(bytes));
+  const SharedBytes owner = share(std::move(bytes));
+  rows_.emplace(name, RowBytes{*owner, owner});
   note_change(name);
 }
 

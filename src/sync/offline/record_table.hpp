@@ -34,7 +34,11 @@ void add_erasure(const std::string& key, std::vector<storage::Record>& records);
 /// Identity. Thread: the executor.
 class RecordTable {
  public:
-  using Rows = std::map<std::string, Bytes>;
+  /// The rows that were read share the records that they came in.
+  struct RowBytes : ByteView {
+    SharedBytes owner;
+  };
+  using Rows = std::map<std::string, RowBytes>;
 
   /// `format` is the head that it writes, and the newest one that it reads.
   RecordTable(JournalPorts ports, std::string key, std::uint8_t format = kLocalFormat)
@@ -67,7 +71,7 @@ class RecordTable {
   bool is_saved() const { return changed_.empty() && open_appends_ == 0 && !is_behind_; }
 
  private:
-  Result<void> decode(const storage::Stored& stored);
+  Result<void> decode(storage::Stored stored);
   void note_change(const std::string& name);
   std::vector<storage::Record> take_records();
   void appended(const Result<storage::Ticket>& result);
