@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "adapters/cmark/markdown_parser.hpp"
+#include "adapters/os/memory_limit.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/os/terminal.hpp"
 #include "base/log.hpp"
@@ -36,7 +37,10 @@ int main(int count, char** arguments) {
   log::install({});
   syncline::editors::install_markdown_parser(syncline::adapters::parse_markdown);
   try {
-    return carry_out(command::read_command_line(count, arguments));
+    const command::Command command = command::read_command_line(count, arguments);
+    if (std::holds_alternative<command::Hub>(command))
+      adapters::os::use_jemalloc_under_rlimit(arguments);
+    return carry_out(command);
   } catch (const command::Usage& usage) {
     command::complain(usage.message);
     return command::kWrongUsage;

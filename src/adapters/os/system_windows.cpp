@@ -117,6 +117,8 @@ std::uint64_t memory_limit() { return kNoMemoryLimit; }
 
 std::uint64_t memory_used(std::uint64_t) { return 0; }
 
+void use_jemalloc_under_rlimit(char**) {}
+
 void configure_allocator() {}
 
 void trim_heap() {}
