@@ -189,6 +189,11 @@ struct DeleteTenant {
   std::string name;
   bool dry_run = false;
 };
+struct Purge {
+  Caller caller;
+  std::string glob;
+  bool dry_run = false;
+};
 /// Mints a token for hubs that have the key in `auth`.
 struct Token {
   std::string identity;
@@ -501,6 +506,7 @@ int run(const Restore& arguments);
 int run(const EraseIdentity& arguments);
 int run(const Tenants& arguments);
 int run(const DeleteTenant& arguments);
+int run(const Purge& arguments);
 int run(const Token& arguments);
 int run(const Demo& arguments);
 int run(const DemoPartner& arguments);
@@ -551,7 +557,8 @@ using Command =
                  Create, Get, Set, Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite,
                  Kick, Transfer, Accept, Decline, Access, Execute, Event, PolicyCheck, Rejected,
                  Engine, BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload,
-                 Download, Files, SetSchema, SetMember, EraseIdentity, Tenants, DeleteTenant>;
+                 Download, Files, SetSchema, SetMember, EraseIdentity, Tenants, DeleteTenant,
+                 Purge>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

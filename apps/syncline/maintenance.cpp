@@ -20,6 +20,7 @@
 #include "peer/object/entry_store.hpp"
 #include "peer/settings.hpp"
 #include "progress_bar.hpp"
+#include "room/lists/stored_row.hpp"
 #include "storage/attachment_keys.hpp"
 #include "stored/files/file_check.hpp"
 #include "stored/history/check.hpp"
@@ -52,6 +53,11 @@ class ObjectDecoder final : private Random {
     Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(url, stored);
     if (decoded.ok() || decoded.error().code() == Code::kUnavailable) return decoded;
     return Error(Code::kMalformed, decoded.error().message());
+  }
+  bool has_row(const storage::Stored& stored, ByteView row) {
+    const auto read = room::read_unloaded(stored, {}, *this, nullptr);
+    // A row of another format is never used.
+    return !room::read_stored_row(row, {}) || (read && std::ranges::equal(read->stored_row, row));
   }
   bool client_file() const { return client_file_; }
   const std::vector<std::string>& warnings() const { return warnings_; }
@@ -149,7 +155,9 @@ adapters::Findings check_file(const std::string& file) {
     if (sync::is_own_key(url)) ++own_keys;
     return decoder.decode(url, stored);
   };
-  adapters::Findings findings = adapters::check_database(file, decode).take_or_throw();
+  adapters::Findings findings =
+      adapters::check_database(file, decode, {}, std::bind_front(&ObjectDecoder::has_row, &decoder))
+          .take_or_throw();
   findings.objects -= own_keys;
   for (const std::string& warning : decoder.warnings()) note("warning: " + printable(warning));
   decoder.finish(findings);

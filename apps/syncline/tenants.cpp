@@ -1,4 +1,4 @@
-// syncline tenants, and syncline delete-tenant.
+// syncline tenants, delete-tenant and purge.
 #include <algorithm>
 #include <set>
 
@@ -59,6 +59,31 @@ class TombstoneVisit final : public BulkMaintenance {
   void show_summary(const std::string&) override {}
 };
 
+class TombstonePurge final : public BulkMaintenance {
+ public:
+  TombstonePurge(Client& client, std::vector<std::string> urls)
+      : BulkMaintenance(client, std::move(urls), {.url = {}, .op = bus::maintenance_op::kPurge}) {}
+
+ private:
+  void receive(std::size_t index, const Value& reply) override {
+    if (reply["purged"] != Value(true)) return;
+    ++purged_;
+    show(url(index) + ": purged\n");
+  }
+  std::string failure(std::size_t index) const override { return "cannot purge " + url(index); }
+  std::string successes() const override { return std::to_string(purged_) + " purged"; }
+
+  std::size_t purged_ = 0;
+};
+
+/// `fate` is such as "deleted".
+void print_dry_run(const std::vector<std::string>& urls, const std::string& fate) {
+  const std::string end = " would be " + fate + "\n";
+  std::string lines;
+  for (const std::string& url : urls) lines.append(url).append(":").append(end);
+  print(lines + std::to_string(urls.size()) + (urls.size() == 1 ? " object" : " objects") + end);
+}
+
 struct TenantUrls {
   std::vector<std::string> objects;
   std::vector<std::string> tombstones;
@@ -85,22 +110,27 @@ int run(const Tenants& arguments) {
   ask_hub(arguments.caller, [&](Client& hub) {
     const Value reply = ask_directory(hub, bus::maintenance_op::kTenants, Value::object());
     std::string lines;
-    std::vector<std::vector<std::string>> rows{
-        {"TENANT", "OBJECTS", "TOTAL", "STORED", "HISTORY", "FILES", "MEMORY", "STATE"}};
+    std::vector<std::vector<std::string>> rows{{"TENANT", "OBJECTS", "TOTAL", "STORED", "HISTORY",
+                                                "FILES", "DELETED", "MEMORY", "LISTS", "STATE"}};
     bool has_unmeasured = false;
-    for (const Value& tenant : reply["tenants"].items()) {
+    Value::Array tenants = reply["tenants"].items();
+    if (tenants.empty() && !arguments.json) tell("no stored object matches the tenants' pattern");
+    // A script takes each line of JSON for a tenant.
+    if (const Value* const outside = reply.find("outside");
+        outside != nullptr && !arguments.json && (*outside)["total_bytes"] != Value(0))
+      tenants.push_back(*outside);
+    for (const Value& tenant : tenants) {
       lines += tenant.to_json() + "\n";
       rows.push_back({tenant["name"].string(), with_limit(tenant, "objects"),
                       with_limit(tenant, "total_bytes"), cell(tenant.find("stored_bytes")),
                       cell(tenant.find("history_bytes")), cell(tenant.find("file_bytes")),
-                      with_limit(tenant, "memory_bytes"), state_of(tenant)});
+                      cell(tenant.find("deleted_bytes")), with_limit(tenant, "memory_bytes"),
+                      cell(tenant.find("list_bytes")), state_of(tenant)});
       has_unmeasured = has_unmeasured || tenant["unmeasured"] != Value(0);
     }
     if (arguments.json)
       print(lines);
-    else if (lines.empty())
-      tell("no stored object matches the tenants' pattern");
-    else
+    else if (!lines.empty())
       print(table(rows));
     if (has_unmeasured)
       note(
@@ -119,14 +149,20 @@ int run(const DeleteTenant& arguments) {
     auto [urls, tombstones] = urls_of(hub, tenant["glob"].string());
     if (!arguments.dry_run) status = TombstoneVisit(hub, std::move(tombstones)).run();
     if (urls.empty()) return tell("the tenant " + tenant["name"].string() + " has no objects");
-    if (!arguments.dry_run) {
-      status = std::max(status, TenantDeletion(hub, std::move(urls)).run());
-      return;
-    }
-    std::string lines;
-    for (const std::string& url : urls) lines += url + ": would be deleted\n";
-    print(lines + std::to_string(urls.size()) + (urls.size() == 1 ? " object" : " objects") +
-          " would be deleted\n");
+    if (arguments.dry_run) return print_dry_run(urls, "deleted");
+    status = std::max(status, TenantDeletion(hub, std::move(urls)).run());
+  });
+  return status;
+}
+
+int run(const Purge& arguments) {
+  const std::string glob = object_glob(arguments.glob);
+  int status = kDone;
+  ask_hub(arguments.caller, [&](Client& hub) {
+    std::vector<std::string> urls = urls_of(hub, glob).tombstones;
+    if (urls.empty()) return tell("no deleted object matches");
+    if (arguments.dry_run) return print_dry_run(urls, "purged");
+    status = TombstonePurge(hub, std::move(urls)).run();
   });
   return status;
 }

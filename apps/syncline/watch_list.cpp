@@ -9,6 +9,7 @@
 
 #include "adapters/asio/system.hpp"
 #include "base/iso_time.hpp"
+#include "bus/untested.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -116,6 +117,7 @@ class ListPrinter {
 int read_list(const List& arguments) {
   const std::string glob = object_glob(arguments.glob);
   const WatchListOptions options = options_of(arguments);
+  int status = kDone;
   ask_hub(arguments.caller, [&](Client& hub) {
     ListResult list;
     hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
@@ -124,6 +126,13 @@ int read_list(const List& arguments) {
         list = *std::move(read);
         done({});
       });
+    });
+    // A script takes each line of the output for a match.
+    std::erase_if(list.entries, [&status](const ListEntry& entry) {
+      if (!entry.error || !bus::is_untested(*entry.error)) return false;
+      complain("cannot test " + entry.url + ": " + entry.error->message());
+      status = kFailed;
+      return true;
     });
     std::string out;
     if (arguments.json)
@@ -135,7 +144,7 @@ int read_list(const List& arguments) {
     print(out + total_line(list.total));
     if (list.more) note_more();
   });
-  return kDone;
+  return status;
 }
 
 int watch_list(const List& arguments) {

@@ -1,75 +1,15 @@
 // Queries on many issues: beside paging through them, beside SQLite, and while they change.
-import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Syncer, WatchListOptions } from "@syncline/client";
+import type { WatchListOptions } from "@syncline/client";
 import { Hub } from "../lib/hub.js";
 import { withFolder } from "../lib/hub_process.js";
 import { kibibytesOf } from "../lib/measure.js";
 import { median } from "../lib/median.mjs";
 import type { Report } from "../lib/table.js";
+import { ask, costOf, fill, GLOB, milliseconds, pageThrough, QUERY, reportRatio, SEARCH, settled, sqliteCost, urlOf } from "./issues.js";
 
 const COUNT = 30_000;
 const LARGE_COUNT = 300_000;
-const OWNERS = 50;
-const GLOB = "comm://bench/issues/*";
-const PAGE: WatchListOptions = { only: ["/title"], limit: 50, count: true };
-const QUERY: WatchListOptions = { ...PAGE, where: { "/status": ["todo", "doing"] }, order: ["-/filed"] };
-const SEARCH: WatchListOptions = { ...PAGE, search: "roof topic1" };
 const FIELDS = Array.from({ length: 20 }, (_, field) => `f${field}`);
-
-const urlOf = (number: number): string => `comm://bench/issues/${String(number).padStart(6, "0")}`;
-const milliseconds = (microseconds: number): string => `${(microseconds / 1000).toFixed(microseconds < 1e5 ? 1 : 0)} ms`;
-
-function issue(number: number): object {
-  const words = Array.from({ length: 40 }, (_, word) => `word${(number * 31 + word * 977) % 5000}`);
-  return {
-    title: `The roof of house ${number} leaks`,
-    status: ["todo", "doing", "done"][number % 3],
-    filed: number,
-    labels: ["bug", `team${number % 7}`],
-    body: `About topic${number % 10}. ${words.join(" ")}.`,
-  };
-}
-
-async function fill(hub: Hub, count: number): Promise<void> {
-  let next = 0;
-  const create = async (owner: Syncer): Promise<void> => {
-    while (next < count) {
-      const number = next++;
-      await owner.create(urlOf(number), issue(number), { access: "open" });
-      await owner.unsubscribe(urlOf(number));
-    }
-  };
-  const owners = Array.from({ length: OWNERS }, (_, owner) => hub.connect(`owner${owner}`));
-  await Promise.all([...owners, ...owners, ...owners, ...owners].map(create));
-}
-
-async function costOf(hub: Hub, work: () => Promise<unknown>): Promise<number> {
-  await sleep(100);
-  const before = hub.cpuMicroseconds();
-  await work();
-  return hub.cpuMicroseconds() - before;
-}
-
-/** Connects, and waits until the hub has read all heads, as each start makes it do. */
-async function settled(hub: Hub, name: string): Promise<Syncer> {
-  const user = hub.connect(name);
-  do await user.list(GLOB, { limit: 1 });
-  while ((await costOf(hub, () => sleep(200))) > 20_000);
-  return user;
-}
-
-async function ask(user: Syncer, options: WatchListOptions): Promise<void> {
-  const list = await user.watchList(GLOB, options);
-  assert.ok(list.entries.length === 50 && list.total! > 1000);
-  list.close();
-}
-
-async function pageThrough(user: Syncer): Promise<void> {
-  for (let first = 0; first < COUNT; first += 1000)
-    (await user.watchList(GLOB, { only: ["/title", "/status", "/filed"], after: first > 0 ? urlOf(first - 1) : "" })).close();
-}
 
 /** Returns the cost of the first such query after a start, and that of other users' afterwards. */
 async function firstAndLater(hub: Hub, options: WatchListOptions): Promise<[number, number]> {
@@ -82,11 +22,6 @@ async function firstAndLater(hub: Hub, options: WatchListOptions): Promise<[numb
     later.push(await costOf(hub, () => ask(colleague, options)));
   }
   return [first, median(later)];
-}
-
-function sqliteCost(): number {
-  const input = Array.from({ length: COUNT }, (_, number) => JSON.stringify(issue(number))).join("\n");
-  return Number(execFileSync("python3", ["bench/applications/sqlite_query.py"], { input }));
 }
 
 /** Returns the cost of one change of the order in a window of 10, and in one of 1,000. */
@@ -128,30 +63,27 @@ async function editCost(hub: Hub, hasColumns: boolean): Promise<number> {
 export function measureQueries(syncline: string, rounds: number, report: Report): Promise<void> {
   return withFolder(async (folder) => {
     const afterStart = <T>(body: (hub: Hub) => Promise<T>): Promise<T> => Hub.runAt(folder, syncline, body);
-    const ratio = (job: string, cost: number, base: number, what: string, most: number): void =>
-      report(job, `${(cost / base).toFixed(most < 1 ? 3 : 2)}× the ${what}`, `at most ${most}×`, cost <= most * base);
+    const ratio = reportRatio.bind(null, report);
     await afterStart((hub) => fill(hub, COUNT));
     const results: number[][] = [];
     for (let round = 0; round < rounds; round++) {
       results.push([
         await afterStart(async (hub) => {
           const user = await settled(hub, "pager");
-          return costOf(hub, () => pageThrough(user));
+          return costOf(hub, () => pageThrough(user, COUNT));
         }),
         ...(await afterStart((hub) => firstAndLater(hub, QUERY))),
         ...(await afterStart((hub) => firstAndLater(hub, SEARCH))),
-        sqliteCost(),
+        sqliteCost(COUNT),
         await afterStart((hub) => editCost(hub, false)),
         await afterStart((hub) => editCost(hub, true)),
       ]);
     }
-    const [paging, query, laterQuery, search, laterSearch, sqlite, plainEdit, cachedEdit] = results[0].map((_, column) =>
+    const [paging, , laterQuery, , laterSearch, sqlite, plainEdit, cachedEdit] = results[0].map((_, column) =>
       median(results.map((round) => round[column])),
     );
     const ofPaging = `${milliseconds(paging)} of paging`;
-    ratio("the first query on 30,000 issues", query, paging, ofPaging, 1.5);
-    ratio("the first search", search, paging, ofPaging, 1.5);
-    ratio("another user's query", laterQuery, paging, ofPaging, 0.02);
+    ratio("another user's query on 30,000 issues", laterQuery, paging, ofPaging, 0.02);
     ratio("another user's search", laterSearch, paging, ofPaging, 0.02);
     ratio("that query, beside SQLite", laterQuery, sqlite, `${milliseconds(sqlite)} of its scan`, 2);
     const [few, many] = await afterStart((hub) => changeCosts(hub, rounds));

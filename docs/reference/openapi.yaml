@@ -109,7 +109,7 @@ paths:
     get:
       operationId: listTenants
       summary: List the usage of all tenants that have a stored object, by name
-      description: Needs the grant `**=admin`. A hub without tenants answers 409 `no_tenants`.
+      description: Needs the grant `**=admin`. `outside` has the objects outside the pattern. A hub without tenants answers 409 `no_tenants`.
       responses:
         "200":
           description: The tenants
@@ -120,6 +120,7 @@ paths:
                 required: [tenants]
                 properties:
                   tenants: {type: array, items: {$ref: "#/components/schemas/Tenant"}}
+                  outside: {$ref: "#/components/schemas/Tenant"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/tenants/{tenant}:
@@ -1172,9 +1173,11 @@ components:
         stored_bytes: {type: integer, format: int64}
         history_bytes: {type: integer, format: int64}
         file_bytes: {type: integer, format: int64}
+        deleted_bytes: {type: integer, format: int64, description: What deleted objects leave}
         total_bytes: {type: integer, format: int64}
         unmeasured: {type: integer, format: int64, description: Objects that count without their content}
         memory_bytes: {type: integer, format: int64, description: On the hub that answers}
+        list_bytes: {type: integer, format: int64, description: The part of `memory_bytes` that lists take}
         limits:
           type: object
           description: Null stands for no limit
@@ -1184,6 +1187,12 @@ components:
             objects: {type: [integer, "null"], format: int64}
             memory_bytes: {type: [integer, "null"], format: int64}
             written_bytes:
+              type: [object, "null"]
+              required: [limit, seconds]
+              properties:
+                limit: {type: integer, format: int64}
+                seconds: {type: integer, format: int64}
+            scan_ms:
               type: [object, "null"]
               required: [limit, seconds]
               properties:

@@ -14,6 +14,7 @@ inline constexpr const char* kListAll = "list_all";
 inline constexpr const char* kTenants = "tenants";
 inline constexpr const char* kBeginTenantDeletion = "begin_tenant_deletion";
 inline constexpr const char* kDelete = "delete";
+inline constexpr const char* kPurge = "purge";
 inline constexpr const char* kEraseIdentity = "erase_identity";
 inline constexpr const char* kRestoreBegin = "restore_begin";
 inline constexpr const char* kRestorePut = "restore_put";

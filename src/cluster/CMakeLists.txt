@@ -7,6 +7,7 @@ syncline_layer(cluster SOURCES
   envelope.cpp
   erasure.cpp
   link.cpp
+  log_changes.cpp
   log_reader.cpp
   membership.cpp
   node.cpp

@@ -55,6 +55,8 @@ struct StreamEntry {
   Bytes bytes;
   /// That of its AppendOptions. Only Broker::last() sets it.
   std::string id = {};
+  /// That of its topic. Only Broker::read() sets it.
+  std::string key = {};
 };
 
 struct AppendOptions {

@@ -92,8 +92,9 @@ void Catalog::apply_erasures(std::uint64_t position) {
     }
     const auto keys = std::make_shared<std::vector<std::string>>(erased->records);
     for (const std::string& record : erased->records)
-      keys->push_back(std::string(storage::kFilePartPrefix) +
-                      record.substr(storage::kFileRecordPrefix.size()) + '/');
+      if (storage::is_file_record_key(record))
+        keys->push_back(std::string(storage::kFilePartPrefix) +
+                        record.substr(storage::kFileRecordPrefix.size()) + '/');
     remove_erased(keys, [this, position, journal_position = erased->position] {
       position_ = position;
       erasures_position_ = journal_position;
@@ -109,7 +110,8 @@ void Catalog::remove_erased(const std::shared_ptr<std::vector<std::string>>& key
     const std::string key = std::move(keys->back());
     keys->pop_back();
     const auto first = heads_.lower_bound(key);
-    const auto end = key.ends_with('/') ? heads_.lower_bound(key + '~') : heads_.upper_bound(key);
+    const auto end = key.starts_with(storage::kFilePartPrefix) ? heads_.lower_bound(key + '~')
+                                                               : heads_.upper_bound(key);
     if (first == end) continue;
     const auto on_newest = [=, this](const Result<std::optional<StreamEntry>>& newest) {
       if (!newest.ok()) return finish_update(newest.error());

@@ -49,8 +49,8 @@ class Catalog {
   /// Removes the files that were erased, and ends an update that has read the index up to
   /// `position`.
   void apply_erasures(std::uint64_t position);
-  /// Removes each of `keys`, a file's record or the prefix of its parts, unless a restore has
-  /// stored it again.
+  /// Removes each of `keys`, a URL, a file's record or the prefix of its parts, unless it was
+  /// stored again.
   void remove_erased(const std::shared_ptr<std::vector<std::string>>& keys,
                      const std::function<void()>& done);
   void clear();

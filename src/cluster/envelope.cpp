@@ -75,6 +75,8 @@ void fields(Io& io, T& m) {
     io(m.topic);
   } else if constexpr (is_any<T, table::TopicChanged>) {
     io(m.topic, m.url, m.depends_on_time);
+  } else if constexpr (is_any<T, table::ReadUnloaded>) {
+    // It never leaves its hub.
   } else {
     static_assert(is_any<T, table::ParentRights>);
     io(m.parent, m.rights);

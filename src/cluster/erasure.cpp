@@ -44,14 +44,31 @@ void erase_subjects(Streams& streams, const std::string& key, Done<void> done) {
   });
 }
 
+void erase_object(Streams& streams, const std::string& url, std::uint64_t log_position,
+                  std::uint64_t index_position, const Done<void>& done) {
+  const auto after = [done](std::function<void()> step) {
+    return [done, step = std::move(step)](const Result<void>& so_far) {
+      so_far.ok() ? step() : done(so_far);
+    };
+  };
+  const ObjectTopics topics = streams.topics_of(url);
+  if (topics.index.key.ends_with("00")) trim_journal(streams);
+  const auto mark = after(
+      [&streams, done] { append_erased_key(streams, erasure_marker(), kErasureMarkerKey, done); });
+  const auto note =
+      after([&streams, url, mark] { append_erased_key(streams, erasure_journal(), url, mark); });
+  streams.purge(topics.index, index_position + 1, after([&streams, topics, log_position, note] {
+                  streams.purge(topics.log, log_position + 1, note);
+                }));
+}
+
 void read_erasures(Streams& streams, std::uint64_t position, Done<Erasures> done) {
   const auto on_entries = [position, done = std::move(done)](const JournalEntries& entries) {
     if (!entries.ok()) return done(entries.error());
     Erasures erasures{.records = {}, .position = position};
     for (const StreamEntry& entry : *entries) {
       Result<IndexRecord> record = decode_index(entry.bytes);
-      if (record.ok() && storage::is_file_record_key(record->url))
-        erasures.records.push_back(std::move(record->url));
+      if (record.ok()) erasures.records.push_back(std::move(record->url));
       erasures.position = entry.sequence;
     }
     done(std::move(erasures));

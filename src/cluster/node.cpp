@@ -84,6 +84,7 @@ void Node::tick() {
   membership_->tick();
   full_streams_.probe(clock_.now());
   stream_watch_.tick(!view_->self.empty());
+  if (!view_->self.empty()) log_changes_.tick();
   log_health();
 }
 
@@ -125,11 +126,11 @@ void Node::publish(const std::shared_ptr<const View>& view) {
   const bool hubs_changed = view->self != before->self || view->hubs != before->hubs;
   for (std::size_t shard = 0; shard < host_->bus().shards(); ++shard) {
     post(shard, [view, hubs_changed](Node& node) {
-      node.view_ = view;
+      if (std::exchange(node.view_, view)->self != view->self) node.log_changes_.reset();
       node.router_->set_view(view);
       if (table::LiveLists* const lists = node.host_->live_lists();
           lists != nullptr && hubs_changed)
-        lists->cluster_changed();
+        lists->cluster_changed(std::bind_front(&LogChanges::find, &node.log_changes_));
     });
   }
   if (view->self.empty()) return;

@@ -10,6 +10,7 @@
 
 #include "cluster/cluster_storage.hpp"
 #include "cluster/full_streams.hpp"
+#include "cluster/log_changes.hpp"
 #include "cluster/membership.hpp"
 #include "cluster/peers.hpp"
 #include "cluster/reserve.hpp"
@@ -68,10 +69,11 @@ class Node final : public host::ClusterMember {
   const std::string process_;
   Streams streams_;
   ClusterStorage storage_;
-  /// The next five are used on the first thread only.
+  /// The next six are used on the first thread only.
   FullStreams full_streams_;
   Reserve reserve_;
   StreamWatch stream_watch_;
+  LogChanges log_changes_{streams_, clock_};
   /// The objects in memory on each thread.
   std::vector<std::size_t> loads_;
   Duration balance_at_{0};

@@ -290,9 +290,14 @@ void ObjectLog::check_index(Done<void> done) {
 // ---- erasing ----
 
 void ObjectLog::erase() {
+  const bool is_object = !storage::is_attachment_key(url_);
+  if (is_object && !owned_) return answer<Erase>(taken_over(url_));
+  const std::uint64_t log_position = range_.position;
+  const std::uint64_t index_position = index_sequence_;
   forget();
-  erase_subjects(streams_, url_,
-                 scope_.bind([this](const Result<void>& erased) { answer<Erase>(erased); }));
+  const auto done = scope_.bind([this](const Result<void>& erased) { answer<Erase>(erased); });
+  is_object ? erase_object(streams_, url_, log_position, index_position, done)
+            : erase_subjects(streams_, url_, done);
 }
 
 void ObjectLog::forget() {

@@ -40,6 +40,8 @@ std::vector<StreamSpec> all_streams() {
   return streams;
 }
 
+Topic whole_log(std::size_t stream) { return {log_stream(static_cast<int>(stream)), Topic::kAll}; }
+
 Topic restore_marker() { return {log_stream(0), "restore"}; }
 
 Topic erasure_journal() { return {log_stream(0), "erased"}; }

@@ -28,6 +28,9 @@ inline constexpr int kLogStreams = 8;
 
 std::vector<StreamSpec> all_streams();
 
+/// All keys of one of the kLogStreams.
+Topic whole_log(std::size_t stream);
+
 /// Has an entry from the start of a restore until its end. No hub joins meanwhile.
 Topic restore_marker();
 

@@ -145,7 +145,21 @@ void Streams::purge(Topic topic, std::uint64_t below, Done<void> done) {
 
 void Streams::read(Topic topic, std::uint64_t from, std::uint64_t upto,
                    Done<std::vector<StreamEntry>> done) {
-  read_more(std::make_shared<Reading>(Reading{std::move(topic), from, upto, std::move(done)}));
+  const auto entries = std::make_shared<std::vector<StreamEntry>>();
+  const auto take = [entries](StreamEntry& entry) {
+    entries->push_back(std::move(entry));
+    return true;
+  };
+  visit(std::move(topic), from, upto, take,
+        [entries, done = std::move(done)](const Result<void>& read) {
+          read.ok() ? done(std::move(*entries)) : done(read.error());
+        });
+}
+
+void Streams::visit(Topic topic, std::uint64_t from, std::uint64_t upto,
+                    std::function<bool(StreamEntry&)> take, Done<void> done) {
+  read_more(std::make_shared<Reading>(
+      Reading{std::move(topic), from, upto, std::move(take), std::move(done)}));
 }
 
 void Streams::read_more(const std::shared_ptr<Reading>& reading) {
@@ -156,13 +170,13 @@ void Streams::read_more(const std::shared_ptr<Reading>& reading) {
       },
       [this, reading](Result<EntryBatch> batch) {
         if (!batch.ok()) return reading->done(batch.error());
-        if (batch->entries.empty()) return reading->done(std::move(reading->entries));
+        if (batch->entries.empty()) return reading->done({});
         reading->from = batch->entries.back().sequence + 1;
-        std::ranges::move(batch->entries, std::back_inserter(reading->entries));
+        if (!std::ranges::all_of(batch->entries, reading->take)) return reading->done({});
         // A later entry may have replaced one that was asked for, so the replica is read to its
         // end.
         if (batch->more || reading->from <= reading->upto) return read_more(reading);
-        reading->done(std::move(reading->entries));
+        reading->done({});
       });
 }
 

@@ -58,6 +58,9 @@ class Streams {
   /// Returns the topic's entries from sequence `from` up to `upto`, and possibly later ones.
   void read(Topic topic, std::uint64_t from, std::uint64_t upto,
             Done<std::vector<StreamEntry>> done);
+  /// The same, but passes each entry to `take`, and ends early if that returns false.
+  void visit(Topic topic, std::uint64_t from, std::uint64_t upto,
+             std::function<bool(StreamEntry&)> take, Done<void> done);
   /// A failure only leaves garbage until the next purge, so it is not reported.
   void purge(Topic topic, std::uint64_t below);
   void purge(Topic topic, std::uint64_t below, Done<void> done);
@@ -103,8 +106,8 @@ class Streams {
     Topic topic;
     std::uint64_t from;
     std::uint64_t upto;
-    Done<std::vector<StreamEntry>> done;
-    std::vector<StreamEntry> entries = {};
+    std::function<bool(StreamEntry&)> take;
+    Done<void> done;
   };
 
   template <typename T>

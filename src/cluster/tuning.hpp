@@ -70,6 +70,16 @@ inline constexpr std::uint64_t kIndexedSizeStep = 4096;
 /// again.
 inline constexpr std::size_t kErasuresKept = 1000;
 
+// ---- the cache of queries
+
+/// A notice that a hub has lost is younger than this when the others learn that it is gone: it
+/// exceeds kLinkStalled, kLease and kLeaseGrace together.
+inline constexpr Duration kChangesHorizon = std::chrono::minutes(2);
+/// What a hub reads of the logs after that, and what one entry counts beside its bytes. Past it: it
+/// empties its cache.
+inline constexpr std::size_t kChangesBytesMax = std::size_t{256} << 20;
+inline constexpr std::size_t kChangeEntryBytes = 1024;
+
 // ---- moves
 
 /// How long after joining a hub takes objects from the others.

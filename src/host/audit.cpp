@@ -79,6 +79,7 @@ Action action_of(const bus::Maintain& job) {
     return {kIdentityErasure, text_in(member_of(job.arguments, "identity"))};
   if (job.op == kBeginTenantDeletion)
     return {"delete_tenant", text_in(member_of(job.arguments, "name"))};
+  if (job.op == kPurge) return {kPurge};
   if (job.op == kRestoreTombstone) return {kRestoreTombstone};
   if (job.op == kRestoreBegin) return {kBeginRestore};
   return {job.op == kRestoreCommit ? "restore" : nullptr};

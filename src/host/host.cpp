@@ -279,6 +279,10 @@ void Host::send_statistics(std::size_t home, std::uint64_t id) {
   if (directory_) statistics.tenants = directory_->tenant_census().totals();
   if (statistics.tenants && ports_.quotas != nullptr)
     statistics.tenant_rate_refusals = ports_.quotas->counters().exceeded[kWrittenBytes];
+  if (live_lists_) {
+    statistics.list_bytes = live_lists_->list_bytes();
+    statistics.query_cache_bytes = live_lists_->cached_bytes();
+  }
   if (file_census_) statistics.files = file_census_->totals();
   if (shard == 0) statistics.database_bytes = rooms_.ports().storage.database_bytes();
   if (stored::MemoryBudget* const memory = rooms_.ports().memory; shard == 0 && memory != nullptr)

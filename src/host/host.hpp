@@ -92,6 +92,9 @@ struct HostStatistics {
   /// Of the whole storage; only in the first shard's.
   std::optional<table::FileTotals> files = {};
   std::optional<std::uint64_t> database_bytes = {};
+  /// Only in the first shard's.
+  std::uint64_t list_bytes = 0;
+  std::uint64_t query_cache_bytes = 0;
   /// Of the whole process; only in the first shard's, and only if memory is limited.
   struct Memory {
     std::uint64_t used_bytes = 0;

@@ -115,6 +115,21 @@ void add_tenant_metrics(MetricsPage& page, const host::HostStatistics& first) {
   page.add(first.tenant_rate_refusals, "{limit=\"written_bytes\"}");
 }
 
+void add_list_metrics(MetricsPage& page, const Shards& shards) {
+  const host::HostStatistics& first = shards.front();
+  page.begin("list_bytes", "gauge", "The memory of open lists: entries, sort keys and counts.");
+  page.add(first.list_bytes);
+  page.begin("query_cache_bytes", "gauge", "The memory of the values that queries have cached.");
+  page.add(first.query_cache_bytes);
+  page.begin("query_seconds", "histogram", "From a query's request to its first answer or error.");
+  add_durations(page, shards, [](const auto& shard) { return shard.counters.queries; });
+  page.begin("query_objects_total", "counter",
+             "Objects that queries have tested, by where they found the values.");
+  page.add(first.counters.tested_cached, "{source=\"cache\"}");
+  page.add(first.counters.tested_stored, "{source=\"stored_row\"}");
+  page.add(first.counters.tested_read, "{source=\"object\"}");
+}
+
 void add_file_metrics(MetricsPage& page, const table::FileTotals& totals) {
   page.begin("files", "gauge", "Stored files. Each hub of a cluster reports all of them.");
   page.add(totals.files);
@@ -190,6 +205,7 @@ std::string metrics_text(const Shards& shards, const PortStatistics& port) {
     page.add(shards[i].counters.updates, thread_label(i));
   page.begin("list_objects_examined_total", "counter", "Stored objects that lists have examined.");
   page.add(total(&room::Counters::list_examined));
+  add_list_metrics(page, shards);
   page.begin("damaged_loads_total", "counter",
              "Loads that met a damaged object. The log names it.");
   page.add(total(&room::Counters::damaged_loads));

@@ -19,6 +19,7 @@ class Attribute {
 
   const std::string& name() const { return name_; }
   bool is_path() const { return !keys_.empty(); }
+  const std::vector<std::string>& keys() const { return keys_; }
   /// Returns its value in the two parts of an entry; undefined if it is missing.
   const Value& in(const Value& about, const Value& value) const;
 

@@ -5,6 +5,7 @@ syncline_layer(room SOURCES
   files/file_rules.cpp files/files.cpp files/space_wait.cpp
   history/history.cpp history/query.cpp history/recorder.cpp
   lists/list_entry.cpp lists/list_notices.cpp lists/list_topics.cpp lists/query_row.cpp
+  lists/small_fields.cpp lists/stored_row.cpp
   members/calls.cpp members/invitations.cpp members/people.cpp members/presence.cpp members/presence_relay.cpp
   members/subscribers.cpp members/views.cpp
   state/encoded_state.cpp state/room_log.cpp state/state_chunks.cpp

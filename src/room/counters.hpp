@@ -62,6 +62,12 @@ struct Counters {
   std::uint64_t compactions = 0;
   /// Stored objects whose rules were evaluated for a list.
   std::uint64_t list_examined = 0;
+  /// From a query's request to its first answer, or its error.
+  Durations queries;
+  /// The objects that queries have tested, by where they found the values.
+  std::uint64_t tested_cached = 0;
+  std::uint64_t tested_stored = 0;
+  std::uint64_t tested_read = 0;
   /// Loaded objects at kNearlyFullPercent of the size limit or more.
   std::uint64_t objects_nearly_full = 0;
   std::uint64_t memory_refusals = 0;

@@ -227,6 +227,13 @@ inline constexpr std::size_t kWithheldBytes = std::size_t{1} << 20;
 /// The encoded value of one entry. The hub keeps each list in memory. Past it: the entry has an
 /// error instead.
 inline constexpr std::size_t kListValueBytes = std::size_t{16} << 10;
+/// Queries keep the small fields of an object up to this encoded size. Past it: each new attribute
+/// reads the object.
+inline constexpr std::size_t kSmallQueriedBytes = std::size_t{32} << 10;
+/// One such field, all of them, and those with the names of the other fields.
+inline constexpr std::size_t kSmallFieldBytes = 256;
+inline constexpr std::size_t kSmallFieldsBytes = 1024;
+inline constexpr std::size_t kFieldsWithNamesBytes = 4096;
 
 // ---- files
 

@@ -182,9 +182,12 @@ void HubProcess::apply(const Settings& settings) {
   tenants_.configure(settings.tenants);
   for (Thread& thread : threads_) {
     const Executor::Guard guard = thread.runtime.enter();
+    const bool has_new_policy = thread.policy.rules() != settings.policy.rules() ||
+                                thread.policy.groups() != settings.policy.groups() ||
+                                thread.policy.roles() != settings.policy.roles();
     thread.policy = settings.policy;
     thread.history = settings.history;
-    thread.host->rooms().renew_rights();
+    thread.host->rooms().renew_rights(has_new_policy);
     thread.host->links().configure(settings.link_secret.value_or(default_link_secret_),
                                    adapters::hmac_sha256);
     thread.host->webhooks().configure(settings.webhooks, thread.http_client.get(),

@@ -5,6 +5,7 @@
 #include "base/check.hpp"
 #include "simulation/tuning.hpp"
 #include "storage/pending_appends.hpp"
+#include "storage/row_store.hpp"
 
 namespace syncline::simulation {
 
@@ -15,7 +16,7 @@ using storage::Stored;
 using storage::Ticket;
 
 /// The port: callbacks here, calls to the disk.
-class Disk::DiskStorage final : public storage::Storage {
+class Disk::DiskStorage final : public storage::Storage, private storage::RowStore {
  public:
   explicit DiskStorage(Disk& disk) : disk_(disk) {}
 
@@ -61,6 +62,8 @@ class Disk::DiskStorage final : public storage::Storage {
     });
   }
 
+  storage::RowStore* row_store() override { return this; }
+
   /// Runs `outcome` on the node, unless the storage is gone by then.
   void report(std::function<void(PendingAppends&)> outcome) {
     disk_.node_.post([pending = std::weak_ptr(pending_), outcome = std::move(outcome)] {
@@ -69,6 +72,32 @@ class Disk::DiskStorage final : public storage::Storage {
   }
 
  private:
+  void read_small(std::vector<std::string> urls, bool takes_rows,
+                  std::function<void(Result<storage::SmallPage>)> done) override {
+    read(std::move(done), [&disk = disk_, urls, takes_rows](const storage::Contents& contents) {
+      storage::SmallPage page{.objects = {}, .as_of = disk.writes_};
+      for (const std::string& url : urls) {
+        std::optional<Stored> stored = contents.load(url);
+        if (!stored) continue;
+        const storage::Sizes sizes = storage::Sizes::of(*stored);
+        if (const auto row = disk.rows_.find(url); takes_rows && row != disk.rows_.end())
+          page.objects.push_back({url, row->second, {stored->head, {}, 0, {}}});
+        else if (sizes.snapshot + sizes.log + sizes.folded <= storage::kSmallStoredBytes)
+          page.objects.push_back({url, {}, *std::move(stored)});
+      }
+      return Result<storage::SmallPage>(std::move(page));
+    });
+  }
+
+  void store_rows(storage::SmallPage page) override {
+    call(Read{[&disk = disk_, page = std::move(page)](const storage::Contents&) {
+      for (const storage::SmallObject& object : page.objects)
+        if (!disk.full_ && disk.changed_at_[object.url] <= page.as_of)
+          disk.rows_[object.url] = object.row;
+      return [] {};
+    }});
+  }
+
   void call(Call call) {
     if (disk_.open_ == this) disk_.call(std::move(call));
   }
@@ -105,6 +134,7 @@ std::unique_ptr<storage::Storage> Disk::open() {
 void Disk::restore(storage::Contents backup) {
   SYNCLINE_CHECK(open_ == nullptr, "a backup is put back under an open storage");
   durable_ = std::move(backup);
+  rows_.clear();
 }
 
 void Disk::call(Call call) {
@@ -143,6 +173,7 @@ void Disk::carry_out(Append& append) {
   if (append.generation <= failed_generation_) return;
   if (!full_) {
     durable_.append(append.records);
+    for (const Record& record : append.records) note_change(record.object);
     if (watcher_) watcher_(append.records);
     stored_ticket_ = append.ticket;
     return;
@@ -164,12 +195,18 @@ void Disk::carry_out(Fold& fold) {
     result = storage::storage_error("storage: the simulated disk is full");
   else
     result = durable_.fold(fold.object, fold.upto, std::move(fold.snapshot), fold.keep_from);
+  note_change(fold.object);
   open_->report([done = std::move(fold.done), result](PendingAppends&) { done(result); });
 }
 
 void Disk::carry_out(Read& read) {
   report_durable();
   open_->report([answer = read.answer(durable_)](PendingAppends&) { answer(); });
+}
+
+void Disk::note_change(const std::string& object) {
+  rows_.erase(object);
+  changed_at_[object] = ++writes_;
 }
 
 void Disk::report_durable() {

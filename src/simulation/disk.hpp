@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -82,6 +83,7 @@ class Disk {
   void carry_out(Append& append);
   void carry_out(Fold& fold);
   void carry_out(Read& read);
+  void note_change(const std::string& object);
   void report_durable();
 
   Node& node_;
@@ -89,6 +91,10 @@ class Disk {
   SeededRandom random_;
   bool full_ = false;
   storage::Contents durable_;
+  /// Of the storage::RowStore: the rows, and the number of each object's last write.
+  std::map<std::string, Bytes> rows_;
+  std::map<std::string, std::uint64_t> changed_at_;
+  std::uint64_t writes_ = 0;
   Watcher watcher_;
 
   std::deque<Call> calls_;

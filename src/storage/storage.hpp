@@ -20,6 +20,7 @@
 namespace syncline::storage {
 
 class HeadSource;
+class RowStore;
 
 enum class RecordKind : std::uint8_t {
   kUpdate = 1,
@@ -27,8 +28,9 @@ enum class RecordKind : std::uint8_t {
   /// A head that also discards the object's snapshot and log without decoding them. It removes a
   /// damaged object. Sequence numbers may restart after it.
   kReset = 3,
-  /// Removes a key of a file (attachment_keys.hpp), and is not stored itself. It must be the key's
-  /// only record in its append. A cluster may list an erased part until its record is erased too.
+  /// Removes an attachment's key (attachment_keys.hpp) or a loaded tombstone, and is not stored
+  /// itself. It must be the key's only record in its append. A cluster may list an erased part of a
+  /// file until its record is erased too.
   kErase = 0,
 };
 
@@ -157,6 +159,8 @@ class Storage {
 
   /// Null if the storage does not track its heads. Lists then scan it.
   virtual HeadSource* head_source() { return nullptr; }
+  /// Null if it keeps no rows. Queries then load each object.
+  virtual RowStore* row_store() { return nullptr; }
 
   /// Fails while the store is known to reject writes, for example on a full disk. Does not wait for
   /// the writes in progress. The message names no path, so it may be shown to clients.

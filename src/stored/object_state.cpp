@@ -206,6 +206,15 @@ ObjectState make_state(Head head, Random& random, MemoryBudget* memory) {
 
 Result<ObjectState> load_state(const storage::Stored& stored, Random& random, MemoryBudget* memory,
                                std::shared_ptr<Tenant> tenant) {
+  SYNCLINE_TRY_ASSIGN(state, load_to_read(stored, random, memory, std::move(tenant)));
+  if (state.head.history)
+    state.recent = std::make_unique<RecentChanges>(*state.head.history, stored.tail);
+  SYNCLINE_TRY(state.guard_schema());
+  return std::move(state);
+}
+
+Result<ObjectState> load_to_read(const storage::Stored& stored, Random& random,
+                                 MemoryBudget* memory, std::shared_ptr<Tenant> tenant) {
   if (memory != nullptr) SYNCLINE_TRY(memory->check_read(stored.snapshot.size()));
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
   ObjectState state = make_state(std::move(head), random, memory);
@@ -259,9 +268,6 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random, Me
     state.tail.push({record.seq, record.author, share(record.bytes), 0});
   }
   state.tail.trim(state.seq, state.snapshot_bytes);
-  if (state.head.history)
-    state.recent = std::make_unique<RecentChanges>(*state.head.history, stored.tail);
-  SYNCLINE_TRY(state.guard_schema());
   return state;
 }
 

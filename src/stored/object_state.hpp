@@ -93,6 +93,9 @@ ObjectState make_state(Head head, Random& random, MemoryBudget* memory = nullptr
 Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
                                MemoryBudget* memory = nullptr,
                                std::shared_ptr<Tenant> tenant = nullptr);
+/// The same without the guard of its schema and its recent history, so nothing may write to it.
+Result<ObjectState> load_to_read(const storage::Stored& stored, Random& random,
+                                 MemoryBudget* memory, std::shared_ptr<Tenant> tenant = nullptr);
 
 /// The client IDs that have written in an object.
 struct Writers {

@@ -121,8 +121,15 @@ void Families::update(const ParentRights& news) {
 void Families::name(const room::Room& room, const std::vector<std::string>& urls,
                     const room::Namer& by) const {
   const stored::Head& head = room.head();
+  std::vector<std::shared_ptr<stored::Tenant>> tenants;
+  for (const std::string& url : urls)
+    if (auto tenant = ports_.tenant_of(url))
+      tenants.emplace_back(std::move(tenant))->add_announced(1);
+  auto reservation = std::make_shared<Handle>([tenants = std::move(tenants)] {
+    for (const auto& tenant : tenants) tenant->add_announced(-1);
+  });
   const auto naming = std::make_shared<const Naming>(
-      Naming{head.parent.value_or(head.origin()), room.heritage(), by});
+      Naming{head.parent.value_or(head.origin()), room.heritage(), by, std::move(reservation)});
   std::map<std::size_t, std::vector<std::string>> by_shard;
   for (const std::string& url : urls) by_shard[ports_.bus.shard_of(url)].push_back(url);
   for (auto& [shard, its_urls] : by_shard)

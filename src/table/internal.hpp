@@ -66,6 +66,14 @@ struct TopicChanged {
   Bytes head = {};
 };
 
+// ---- queries ----
+
+struct UnloadedBatch;
+/// To a table of the same hub, and back to its lists (queries/unloaded_reads.hpp).
+struct ReadUnloaded {
+  std::shared_ptr<UnloadedBatch> batch;
+};
+
 // ---- subdocuments ----
 
 /// The addition of subdocuments to an object.
@@ -73,6 +81,8 @@ struct Naming {
   stored::Origin parent;
   std::shared_ptr<const stored::Heritage> rights;
   room::Namer by;
+  /// Counts them for their tenants, until their tables have stored them.
+  std::shared_ptr<Handle> reservation = {};
 };
 /// To the table of the subdocuments `urls`.
 struct SubdocumentsNamed {
@@ -99,7 +109,8 @@ namespace syncline::bus {
 struct Internal::Content {
   std::variant<table::NoticeAdded, table::NoticeRemoved, table::ListVolatile, table::VolatileListed,
                table::SubdocumentsNamed, table::WatchRights, table::UnwatchRights,
-               table::ParentRights, table::WatchTopic, table::UnwatchTopic, table::TopicChanged>
+               table::ParentRights, table::WatchTopic, table::UnwatchTopic, table::TopicChanged,
+               table::ReadUnloaded>
       message;
 };
 

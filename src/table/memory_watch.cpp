@@ -12,9 +12,9 @@ MemoryWatch::MemoryWatch(const room::Ports& ports, UnloadIdle unload_idle) : por
   if (ports.memory == nullptr) return;
   evictor_ = ports.memory->add_evictor(
       [&executor = ports.executor, unload = scope_.bind(std::move(unload_idle))](
-          std::shared_ptr<void> round, const std::string& prefix) {
-        executor.post([unload, prefix, round = std::move(round)]() mutable {
-          unload(prefix);
+          std::shared_ptr<void> round, std::shared_ptr<const stored::Tenant> tenant) {
+        executor.post([unload, tenant = std::move(tenant), round = std::move(round)]() mutable {
+          unload(tenant.get());
           round.reset();
         });
       });

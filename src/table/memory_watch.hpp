@@ -13,8 +13,8 @@ namespace syncline::table {
 /// Part of a RoomTable. It does nothing without Ports::memory. Identity. Thread: the executor.
 class MemoryWatch {
  public:
-  /// Unloads the idle rooms whose URLs start with `prefix`.
-  using UnloadIdle = std::function<void(const std::string& prefix)>;
+  /// Unloads the idle rooms of `tenant`; all if that is null.
+  using UnloadIdle = std::function<void(const stored::Tenant* tenant)>;
 
   /// `ports` must outlive it. `unload_idle` is called in a turn of its own.
   MemoryWatch(const room::Ports& ports, UnloadIdle unload_idle);

@@ -18,6 +18,7 @@
 #include "room/room.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
+#include "room/write/tenant_space.hpp"
 #include "storage/contents.hpp"
 #include "stored/history/archive.hpp"
 #include "stored/read_head.hpp"
@@ -87,11 +88,11 @@ void RoomTable::with_room(const std::string& url, std::function<void(room::Room&
   }
 }
 
-void RoomTable::renew_rights() {
+void RoomTable::renew_rights(bool has_new_policy) {
   std::vector<std::shared_ptr<room::Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   for (const std::shared_ptr<room::Room>& room : rooms) room->policy_changed();
-  list_topics().notify_all();
+  if (has_new_policy) list_topics().notify_all();
 }
 
 void RoomTable::abandon(const std::string& url, const Error& error) {
@@ -173,6 +174,7 @@ void RoomTable::announce(const std::string& url) {
   loading_.at(url).unloadable.reset();
   list_topics().notify(url);
   families_.publish_stored(url);
+  if (const auto tenant = ports_.tenant_of(url)) tenant->note_freed();
 }
 
 void RoomTable::edit_outbox(const std::string& url, const stored::OutboxEdit& edit,
@@ -207,6 +209,8 @@ Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
 void RoomTable::receive(const bus::Message& message) {
   if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
     for (const std::string& url : named->urls) give_rights(url, named->naming);
+  } else if (const auto* read = internal_in<ReadUnloaded>(message); read && read->batch) {
+    unloaded_.read(read->batch);
   } else if (!lists_.receive(message, closing_)) {
     families_.receive(message);
   }
@@ -450,14 +454,12 @@ bool RoomTable::create(const bus::Message& message, Result<room::Creation> creat
     return false;
   }
   const std::shared_ptr<stored::Tenant> tenant = ports_.tenant_of(message.to);
-  const std::size_t subdocuments =
-      tenant && creation->initial
-          ? room::rooms_of_subdocuments(*creation->initial, message.to, message.token.get()).size()
-          : 0;
-  if (const auto limit = tenant && creation->head.durable
-                             ? tenant->limit_on_creation(1 + subdocuments)
-                             : std::nullopt) {
-    const Error full = tenant->refuse(*limit);
+  std::vector<std::string> urls;
+  if (tenant && creation->initial)
+    urls = room::rooms_of_subdocuments(*creation->initial, message.to, message.token.get());
+  if (creation->head.durable) urls.push_back(message.to);
+  if (const Result<void> fit = room::check_new_objects(ports_, urls); !fit.ok()) {
+    const Error& full = fit.error();
     // Only a syncer sends a nonce, and it repeats a creation that it has stored.
     refuse(message, std::get<bus::Create>(message.body).nonce.empty() ? full : bus::as_delay(full));
     return false;
@@ -571,11 +573,13 @@ void RoomTable::on_idle(room::Room& room) {
 }
 
 /// Without a fold, which would take more memory.
-void RoomTable::unload_idle(const std::string& prefix) {
+void RoomTable::unload_idle(const stored::Tenant* tenant) {
+  const std::string prefix = tenant != nullptr ? tenant->url_prefix() : "";
   std::vector<std::string> urls;
   for (auto at = rooms_.lower_bound(prefix); at != rooms_.end() && at->first.starts_with(prefix);
        ++at)
-    if (std::exchange(at->second.counted_idle, {})) urls.push_back(at->first);
+    if ((tenant == nullptr || tenant->has(at->first)) && std::exchange(at->second.counted_idle, {}))
+      urls.push_back(at->first);
   for (const std::string& url : urls) forget_if_idle(url);
 }
 

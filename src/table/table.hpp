@@ -17,6 +17,7 @@
 #include "table/internal.hpp"
 #include "table/lists/table_lists.hpp"
 #include "table/memory_watch.hpp"
+#include "table/queries/unloaded_reads.hpp"
 #include "table/tasks/maintenance.hpp"
 
 namespace syncline::stored {
@@ -45,8 +46,9 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   room::ListTopics& list_topics() override { return lists_.topics(); }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
-  /// The hub's policy has changed: everybody has the rights that they have now.
-  void renew_rights();
+  /// The hub's configuration has changed: everybody has the rights that they have now. Lists are
+  /// read again only if `has_new_policy`.
+  void renew_rights(bool has_new_policy = true);
 
   /// Forgets what is in memory of `url`, because another hub may have changed the object. Its
   /// members subscribe again, and a load in progress starts over.
@@ -173,7 +175,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
               const stored::Head* tombstone);
   std::shared_ptr<room::Room> attach(stored::ObjectState state);
   void detach(const std::string& url);
-  void unload_idle(const std::string& prefix);
+  void unload_idle(const stored::Tenant* tenant);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
 
@@ -199,7 +201,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   std::map<std::string, Loading> loading_;
   Families families_;
   Maintenance maintenance_{ports_, *this};
-  MemoryWatch memory_{ports_, [this](const std::string& prefix) { unload_idle(prefix); }};
+  MemoryWatch memory_{ports_, [this](const stored::Tenant* tenant) { unload_idle(tenant); }};
+  UnloadedReader unloaded_{ports_, [this](const std::string& url) { return is_open(url); }};
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

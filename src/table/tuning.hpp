@@ -53,6 +53,15 @@ inline constexpr Duration kListRoundPause = std::chrono::milliseconds(50);
 inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 /// Changes of one list's limit that wait for its next round. Past it: 429.
 inline constexpr std::size_t kResizesPerList = 1000;
+/// All lists take at most this part of the hub's memory. Past it: 503.
+inline constexpr std::uint64_t kListsMemoryShare = 2;
+/// The step in which lists and their cache claim memory, since each claim measures the process.
+inline constexpr std::uint64_t kListClaimBytes = std::uint64_t{256} << 10;
+/// The step in which one list counts its ranking, and the objects that it has yet to read.
+inline constexpr std::uint64_t kListStepBytes = 2048;
+/// What a list counts beside those and its options, and an entry or a URL beside its bytes.
+inline constexpr std::uint64_t kListBytes = 2048;
+inline constexpr std::uint64_t kListNodeBytes = 128;
 
 // ---- queries
 
@@ -71,15 +80,21 @@ inline constexpr std::size_t kScanLookahead = 4;
 /// A scan lets others run after this time, or after reading this many rooms.
 inline constexpr Duration kScanSlice = std::chrono::milliseconds(5);
 inline constexpr std::size_t kScanSliceReads = 128;
+/// A tenant's new queries get 429 while it has less than this part of `scan_ms` left.
+inline constexpr int kScanMarginShare = 100;
+/// A round of a query that takes longer is logged.
+inline constexpr Duration kSlowQuery = std::chrono::seconds(1);
 /// Columns that one identity keeps cached. Past it: its oldest unused one ends, or else 429.
 inline constexpr std::size_t kColumnsPerIdentity = 256;
 /// How long an unused column stays cached; while the cache is full, until the next sweep.
 inline constexpr Duration kColumnLife = std::chrono::hours(1);
 inline constexpr Duration kCacheSweepPause = std::chrono::minutes(1);
-/// The cache's size where memory is not limited. Past it: a value is used once.
+/// The cache's part of the hub's memory, and its size where that is not limited. Past it: a value
+/// is used once, unless a tenant with a larger part can give way.
+inline constexpr std::uint64_t kCacheMemoryShare = 4;
 inline constexpr std::uint64_t kCacheBytesDefault = std::uint64_t{256} << 20;
-/// The step in which it claims memory, since each claim measures the process.
-inline constexpr std::uint64_t kCacheClaimBytes = std::uint64_t{256} << 10;
+/// That tenant then loses this part of its rows.
+inline constexpr std::uint64_t kCacheEvictionShare = 8;
 /// After a refused claim, it does not ask again for this long.
 inline constexpr Duration kCacheClaimPause = std::chrono::seconds(1);
 
@@ -90,8 +105,12 @@ inline constexpr Duration kCacheClaimPause = std::chrono::seconds(1);
 inline constexpr int kTenantPauseFactor = 30;
 inline constexpr Duration kTenantPauseMin = std::chrono::seconds(2);
 inline constexpr Duration kTenantPauseMax = std::chrono::minutes(5);
+/// The same factor after a tenant at its limit has freed space, and how often the census looks for
+/// one.
+inline constexpr int kFreedPauseFactor = 3;
+inline constexpr Duration kFreedPoll = std::chrono::milliseconds(500);
 /// An operator's request starts a count. After one of so many objects, requests reuse it for a
-/// multiple of its duration.
+/// multiple of its duration, unless space was freed.
 inline constexpr std::uint64_t kLargeTenantCount = 10'000;
 inline constexpr int kTenantReuseFactor = 10;
 

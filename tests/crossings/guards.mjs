@@ -42,7 +42,7 @@ async function play(cell) {
 /** Plays the chosen cells of a table, and then closes the `shared` hub. */
 async function playTable(TableCell, columns, tableRows, shared) {
   for (const column of columns) {
-    const left = tableRows.filter((row) => patterns.every((pattern) => pattern.test(`${column.name}: ${row.name}`)));
+    const left = tableRows.filter((row) => row.name.match(column.rows) && patterns.every((pattern) => pattern.test(`${column.name}: ${row.name}`)));
     if (left.length === 0) continue;
     counts.all += left.length;
     const hub = (await column.hub?.()) ?? shared;

@@ -52,8 +52,8 @@ syncline_e2e(hub
   hocuspocus hostile http hub_config hub_tls inspect_routes inspector inspector_scale kill9 large_documents list_index
   live_lists login login_keys login_tenants login_tokens members memory migration_leveldb nginx offline old_shape
   open_editors openapi operations page partial queries query_model query_vectors quotas read_only_editors real_clients
-  rest rights rule_values rule_versions rules second_version tagged_bytes tenants threads tokens webhooks workers y_sweet
-  y_websocket yjs_clients)
+  rest rights rule_values rule_versions rules second_version stored_rows tagged_bytes tenants threads tokens webhooks
+  workers y_sweet y_websocket yjs_clients)
 add_executable(cpp_editor hub/cpp_editor.cpp)
 target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
 syncline_e2e(hub cpp_editors ARGS $<TARGET_FILE:cpp_editor>)

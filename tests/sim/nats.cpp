@@ -195,7 +195,7 @@ std::vector<StreamEntry> Nats::select(const Topic& topic, std::uint64_t from) {
   for (const auto& [key, stored] : streams_[topic.stream].keys)
     if (topic.key == key || topic.key == Topic::kAll)
       for (auto at = stored.lower_bound(from); at != stored.end(); ++at)
-        selected.push_back({at->first, at->second});
+        selected.push_back({at->first, at->second, {}, key});
   std::ranges::sort(selected, {}, &StreamEntry::sequence);
   return selected;
 }

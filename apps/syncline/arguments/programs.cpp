@@ -141,6 +141,14 @@ void add_delete_tenant(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_purge(CommandLine& line) {
+  auto [sub, to] = line.add<Purge>("purge", "Forget deleted objects, and free their space",
+                                   "  syncline purge 'orgs/acme/**' --dry-run");
+  sub.add_option("GLOB", to.glob, "Deleted objects to forget")->type_name("")->required();
+  sub.add_flag("--dry-run", to.dry_run, "Name the objects, and change nothing");
+  add_caller(sub, to.caller);
+}
+
 void add_token(CommandLine& line) {
   auto [sub, to] =
       line.add<Token>("token", "Sign a token for a hub that runs with --auth",
@@ -290,6 +298,7 @@ void add_hub_commands(CommandLine& line) {
   add_erase_identity(line);
   add_tenants(line);
   add_delete_tenant(line);
+  add_purge(line);
   add_token(line);
   add_demo(line);
 }

@@ -42,6 +42,9 @@ std::uint64_t number_in_header(natsMsg* message, const char* name) {
 
 NatsMessage convert_message(natsMsg* message) {
   const std::string_view subject = natsMsg_GetSubject(message);
+  const char* header = nullptr;
+  const std::string_view stored =
+      natsMsgHeader_Get(message, "Nats-Subject", &header) == NATS_OK ? header : "";
   const ByteView bytes =
       view_of({natsMsg_GetData(message), static_cast<std::size_t>(natsMsg_GetDataLength(message))});
   return {.tag = std::string(subject.substr(subject.rfind('.') + 1)),
@@ -49,7 +52,8 @@ NatsMessage convert_message(natsMsg* message) {
           .status = number_in_header(message, "Status"),
           .sequence = number_in_header(message, "Nats-Sequence"),
           .last_sequence = number_in_header(message, "Nats-Last-Sequence"),
-          .pending = number_in_header(message, "Nats-Num-Pending")};
+          .pending = number_in_header(message, "Nats-Num-Pending"),
+          .stored_tag = std::string(stored.substr(stored.rfind('.') + 1))};
 }
 
 /// Such as a missing permission. The server keeps the connection open.

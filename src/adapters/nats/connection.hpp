@@ -30,6 +30,8 @@ struct NatsMessage {
   std::uint64_t sequence = 0;
   std::uint64_t last_sequence = 0;
   std::uint64_t pending = 0;
+  /// The last token of the header Nats-Subject.
+  std::string stored_tag = {};
 };
 
 /// Thread: its executor.

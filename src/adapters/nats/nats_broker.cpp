@@ -302,7 +302,9 @@ void NatsBroker::read(const cluster::Topic& topic, std::uint64_t from,
         done(std::move(*batch));
       },
       [batch, follows](NatsMessage entry) {
-        if (follows(entry)) batch->entries.push_back({entry.sequence, std::move(entry.bytes)});
+        if (follows(entry))
+          batch->entries.push_back(
+              {entry.sequence, std::move(entry.bytes), {}, std::move(entry.stored_tag)});
       });
 }
 

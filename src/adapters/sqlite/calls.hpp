@@ -20,7 +20,7 @@
 
 #include "base/executor.hpp"
 #include "storage/pending_appends.hpp"
-#include "storage/storage.hpp"
+#include "storage/row_store.hpp"
 
 namespace syncline::adapters {
 
@@ -59,6 +59,14 @@ struct LoadCall {
   std::uint64_t call;
   std::uint64_t after;  ///< the number of the write it must see
   std::string object;
+};
+
+struct SmallCall {
+  const Caller* caller;
+  std::uint64_t call;
+  std::uint64_t after;
+  std::vector<std::string> urls;
+  bool takes_rows;
 };
 
 struct ListCall {
@@ -121,8 +129,8 @@ class CallQueue {
   bool stopped_ = false;
 };
 
-using WriteCall = std::variant<AppendCall, FoldCall, RepairCall, ScrubCall>;
-using ReadCall = std::variant<LoadCall, ListCall>;
+using WriteCall = std::variant<AppendCall, FoldCall, RepairCall, ScrubCall, storage::SmallPage>;
+using ReadCall = std::variant<LoadCall, SmallCall, ListCall>;
 
 enum class WriteState : std::uint8_t {
   kWritable,
@@ -177,6 +185,7 @@ struct Callbacks {
   Waiting<void> folds;
   Waiting<std::optional<storage::Stored>> loads;
   Waiting<std::vector<storage::ListEntry>> lists;
+  Waiting<storage::SmallPage> pages;
 };
 
 /// One SqliteStorage, as the reader and the writer see it. Several can share a file.

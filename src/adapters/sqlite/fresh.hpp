@@ -29,6 +29,7 @@ struct Fresh {
   std::unordered_map<std::int64_t, Object> objects;  ///< by object id
   std::size_t rows = 0;                              ///< of both tables together
   std::atomic<int> repairs = 0;                      ///< successful ones so far
+  std::atomic<bool> has_query_rows = false;          ///< whether the file has that table
 };
 
 }  // namespace syncline::adapters

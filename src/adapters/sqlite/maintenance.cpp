@@ -112,11 +112,18 @@ Result<std::string> find_database(const std::string& path) {
 }
 
 Result<Findings> check_database(const std::string& file, const VerifyObject& verify,
-                                const KeySelection& select) {
+                                const KeySelection& select, const VerifyRow& verify_row) {
   SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
   if (select) return salvage(database, verifying(verify), select);
   SYNCLINE_TRY_ASSIGN(structure, check_structure(database));
-  SYNCLINE_TRY_ASSIGN(findings, salvage(database, verifying(verify)));
+  const auto visit = [&, verify_object = verifying(verify)](Salvaged& object) -> Result<void> {
+    SYNCLINE_TRY(verify_object(object));
+    if (verify_row && !object.query_row.empty() && object.damage.problem.empty() &&
+        !verify_row(object.stored, object.query_row))
+      structure.push_back("the row that queries keep of " + object.damage.url + " is out of date");
+    return {};
+  };
+  SYNCLINE_TRY_ASSIGN(findings, salvage(database, visit));
   findings.problems.insert(findings.problems.begin(), structure.begin(), structure.end());
   return std::move(findings);
 }

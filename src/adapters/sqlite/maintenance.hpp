@@ -14,13 +14,16 @@ namespace syncline::adapters {
 /// reports the object as damaged; any other error ends the operation.
 using VerifyObject = std::function<Result<void>(const std::string& url, const storage::Stored&)>;
 
+/// Whether `row` is what a query would store for the object.
+using VerifyRow = std::function<bool(const storage::Stored&, ByteView row)>;
+
 /// `syncline.db` in `path` if that is a directory, otherwise `path`. Error: kNotFound.
 Result<std::string> find_database(const std::string& path);
 
 /// Reads `file` and changes nothing. A hub may be using it. With `select`, it skips the other keys
 /// and the file's structure.
 Result<Findings> check_database(const std::string& file, const VerifyObject& verify,
-                                const KeySelection& select = {});
+                                const KeySelection& select = {}, const VerifyRow& verify_row = {});
 
 /// Calls `use` with a reader for `file`, which one thread at a time may call until `use` returns.
 Result<void> read_database(const std::string& file,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <utility>
 
 #include "adapters/sqlite/tuning.hpp"
@@ -68,12 +69,33 @@ auto Reader::with_repair(Read read) -> decltype(read()) {
   return result;
 }
 
+template <typename Urls, typename Visit>
+Result<void> Reader::look_up(const Urls& urls, Visit visit) {
+  std::vector<std::pair<ObjectKey, Fresh::Object>> objects;
+  std::unique_lock begin(fresh_.mutex);
+  SYNCLINE_TRY_ASSIGN(transaction, Transaction::begin(database_));
+  static_cast<void>(transaction);
+  for (const std::string_view url : urls) {
+    const StatementScope scope(statements_.object);
+    SYNCLINE_TRY_ASSIGN(exists, statements_.object.bind(1, url).step());
+    if (!exists) continue;
+    const ObjectKey object{statements_.object.integer(0), url};
+    const auto fresh = fresh_.objects.find(object.id);
+    objects.emplace_back(object, fresh == fresh_.objects.end() ? Fresh::Object() : fresh->second);
+  }
+  begin.unlock();
+  for (const auto& [object, fresh] : objects) SYNCLINE_TRY(visit(object, fresh));
+  return {};
+}
+
 void Reader::run() {
   std::deque<ListCall> lists;
   while (!calls_.stopped()) {
     for (ReadCall& call : lists.empty() ? calls_.take() : calls_.take_now()) {
       if (const auto* const load = std::get_if<LoadCall>(&call))
         answer(*load);
+      else if (const auto* const small = std::get_if<SmallCall>(&call))
+        answer(*small);
       else
         lists.push_back(std::get<ListCall>(std::move(call)));
     }
@@ -89,6 +111,13 @@ void Reader::answer(const LoadCall& call) {
   call.caller->report(
       [number = call.call, result = with_repair([&] { return load(call.object); })](
           Callbacks& callbacks) mutable { callbacks.loads.answer(number, std::move(result)); });
+}
+
+void Reader::answer(const SmallCall& call) {
+  progress_.wait_for(call.after);
+  call.caller->report(
+      [number = call.call, result = with_repair([&] { return read_small(call); })](
+          Callbacks& callbacks) mutable { callbacks.pages.answer(number, std::move(result)); });
 }
 
 /// Gives a list its turn. True: it is answered.
@@ -138,6 +167,44 @@ Result<Stored> Reader::load_parts(ObjectKey object, const Fresh::Object& fresh) 
     stored.tail.push_back(*std::move(record));
   }
   return stored;
+}
+
+Result<storage::SmallPage> Reader::read_small(const SmallCall& call) {
+  storage::SmallPage page{.objects = {}, .as_of = call.after};
+  const bool takes_rows = call.takes_rows && fresh_.has_query_rows;
+  std::size_t room = storage::kSmallPageBytes;
+  const auto add = [&](ObjectKey object, const Fresh::Object& fresh) -> Result<void> {
+    const Result<std::size_t> added = add_small(page, object, fresh, takes_rows, room);
+    // A load says what is wrong with it.
+    if (!added.ok() && is_corruption(added.error())) return added.error();
+    if (added.ok()) room -= std::min(room, *added);
+    return {};
+  };
+  for (std::span<const std::string> left = call.urls; !left.empty();) {
+    const std::size_t count = std::min(left.size(), kLookUpsAtOnce);
+    SYNCLINE_TRY(look_up(left.first(count), add));
+    left = left.subspan(count);
+  }
+  return page;
+}
+
+Result<std::size_t> Reader::add_small(storage::SmallPage& page, ObjectKey object,
+                                      const Fresh::Object& fresh, bool takes_row,
+                                      std::size_t room) {
+  if (room == 0) return room;
+  SYNCLINE_TRY_ASSIGN(row, takes_row ? query_rows_.read(object) : Bytes());
+  if (const std::size_t bytes = row.size(); bytes > 0) {
+    SYNCLINE_TRY_ASSIGN(head, rows_.head(object, fresh.head));
+    page.objects.push_back({std::string(object.url), std::move(row), {}, object.id});
+    page.objects.back().stored.head = std::move(head);
+    return bytes + page.objects.back().stored.head.size();
+  }
+  const auto sizes = sizes_.measure(object, rows_.snapshots(), fresh.rows);
+  const std::uint64_t bytes = sizes ? sizes->snapshot + sizes->log + sizes->folded : 0;
+  if (!sizes || bytes > storage::kSmallStoredBytes) return std::size_t{0};
+  SYNCLINE_TRY_ASSIGN(stored, load_parts(object, fresh));
+  page.objects.push_back({std::string(object.url), {}, std::move(stored), object.id});
+  return static_cast<std::size_t>(bytes) + page.objects.back().stored.head.size();
 }
 
 /// Looks at some more objects, in a transaction of its own. True: that was all.
@@ -202,28 +269,12 @@ Result<bool> Reader::look_among(ListCall& call) {
       if (glob_match(call.glob, *next)) urls.emplace_back(*next);
       has_time = std::chrono::steady_clock::now() < end;
     }
-    SYNCLINE_TRY(look_up(call, urls));
+    SYNCLINE_TRY(look_up(urls, [&](ObjectKey object, const Fresh::Object& fresh) {
+      return add_head(call, object, fresh.head);
+    }));
     call.after_object = *std::prev(next);
   }
   return true;
-}
-
-Result<void> Reader::look_up(ListCall& call, const std::vector<std::string_view>& urls) {
-  std::vector<std::pair<ObjectKey, std::int64_t>> objects;
-  std::unique_lock begin(fresh_.mutex);
-  SYNCLINE_TRY_ASSIGN(transaction, Transaction::begin(database_));
-  static_cast<void>(transaction);
-  for (const std::string_view url : urls) {
-    const StatementScope scope(statements_.object);
-    SYNCLINE_TRY_ASSIGN(exists, statements_.object.bind(1, url).step());
-    if (!exists) continue;
-    const ObjectKey object{statements_.object.integer(0), url};
-    const auto fresh = fresh_.objects.find(object.id);
-    objects.emplace_back(object, fresh == fresh_.objects.end() ? 0 : fresh->second.head);
-  }
-  begin.unlock();
-  for (const auto& [object, fresh_head] : objects) SYNCLINE_TRY(add_head(call, object, fresh_head));
-  return {};
 }
 
 Result<void> Reader::add_head(ListCall& call, ObjectKey object, std::int64_t fresh_head) {

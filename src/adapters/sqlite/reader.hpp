@@ -14,6 +14,7 @@
 #include "adapters/sqlite/database.hpp"
 #include "adapters/sqlite/fresh.hpp"
 #include "adapters/sqlite/object_sizes.hpp"
+#include "adapters/sqlite/query_rows.hpp"
 #include "adapters/sqlite/rows.hpp"
 #include "adapters/sqlite/writer.hpp"
 
@@ -47,6 +48,7 @@ class Reader {
   Result<void> prepare();
   void run();
   void answer(const LoadCall& call);
+  void answer(const SmallCall& call);
   bool go_on(ListCall& list);
 
   /// Calls `read`, and once more after a repair if it meets a damaged page.
@@ -54,10 +56,16 @@ class Reader {
   auto with_repair(Read read) -> decltype(read());
   Result<std::optional<storage::Stored>> load(const std::string& object);
   Result<storage::Stored> load_parts(ObjectKey object, const Fresh::Object& fresh);
+  Result<storage::SmallPage> read_small(const SmallCall& call);
+  /// Adds the object unless it is too large, and returns its bytes. `room` is what the page has
+  /// left.
+  Result<std::size_t> add_small(storage::SmallPage& page, ObjectKey object,
+                                const Fresh::Object& fresh, bool takes_row, std::size_t room);
   Result<bool> look_on(ListCall& call);
   Result<bool> look_among(ListCall& call);
-  /// Adds those of `urls` that exist to the list, in one transaction.
-  Result<void> look_up(ListCall& call, const std::vector<std::string_view>& urls);
+  /// Calls `visit(object, fresh)` for those of `urls` that exist, in one transaction.
+  template <typename Urls, typename Visit>
+  Result<void> look_up(const Urls& urls, Visit visit);
   Result<void> add_head(ListCall& call, ObjectKey object, std::int64_t fresh_head);
   /// Adds the file, the object and the remedy to an error of Rows.
   Error explained(std::string_view object, const Error& error) const;
@@ -70,6 +78,7 @@ class Reader {
   Statements statements_;
   Rows rows_;
   ObjectSizes sizes_;
+  QueryRowReader query_rows_{database_};
   CallQueue<ReadCall> calls_;
   std::thread thread_;
 };

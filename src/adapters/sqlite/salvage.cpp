@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "adapters/sqlite/names.hpp"
+#include "adapters/sqlite/query_rows.hpp"
 #include "adapters/sqlite/rows.hpp"
 #include "adapters/sqlite/schema.hpp"
 #include "adapters/sqlite/tuning.hpp"
@@ -113,6 +114,8 @@ class Salvage {
 
   Result<void> prepare() {
     SYNCLINE_TRY(rows_.prepare(database_));
+    SYNCLINE_TRY_ASSIGN(has_rows, has_query_rows(database_));
+    has_query_rows_ = has_rows;
     SYNCLINE_TRY_ASSIGN(objects, read_urls(database_, "object"));
     findings_.urls_lost = !objects.complete;
     if (findings_.urls_lost)
@@ -231,6 +234,8 @@ class Salvage {
         SYNCLINE_TRY(note(object, read.error(), "an update"));
     if (!object.damage.problem.empty()) object.stored = {};
     if (head.ok()) object.stored.head = *std::move(head);
+    if (Result<Bytes> row = has_query_rows_ ? query_rows_.read(key) : Bytes(); row.ok())
+      object.query_row = *std::move(row);
     return object;
   }
 
@@ -279,6 +284,8 @@ class Salvage {
 
   Database& database_;
   Rows rows_;
+  QueryRowReader query_rows_{database_};
+  bool has_query_rows_ = false;
   Rows::Authors authors_;
   UrlTable objects_;
   /// The object id of each URL.

@@ -16,6 +16,8 @@ struct Salvaged {
   DamagedObject damage;
   /// Of a damaged object, at most the head.
   storage::Stored stored;
+  /// Empty if it has none that can be read.
+  Bytes query_row = {};
 };
 
 /// May add damage that it finds in the content. An error ends the salvage.

@@ -69,11 +69,12 @@ Result<void> check_version(Database& database) {
   SYNCLINE_TRY_ASSIGN(version, database.query_integer("PRAGMA user_version"));
   if (id != kApplicationId)
     return not_a_database(database.path(), "it is empty or belongs to another program");
-  if (version > kSchemaVersion)
+  if (version > kSchemaVersionWithRows)
     return Error(Code::kInternal, "newer_version",
                  "storage: " + database.path() + " was written by a newer Syncline (format " +
                      std::to_string(version) + ", this version reads up to " +
-                     std::to_string(kSchemaVersion) + "): run that version, or a newer one");
+                     std::to_string(kSchemaVersionWithRows) +
+                     "): run that version, or a newer one");
   return {};
 }
 

@@ -7,6 +7,7 @@
 //   entry(object, row)                          index of the log rows up to state.indexed
 //   snapshot(object, upto, bytes, crc)          folded states (rows.hpp)
 //   state(indexed)
+//   query_row(object, bytes, crc)               a cache, in version 2 only (query_rows.hpp)
 //
 // A commit only appends to log and fresh_head. Rows newer than state.indexed are "fresh": found
 // through memory (fresh.hpp), and moved into the index thousands at a time.
@@ -21,8 +22,9 @@
 
 namespace syncline::adapters {
 
-/// PRAGMA user_version of the files this program writes.
+/// PRAGMA user_version of a new file, and of one with the table query_row.
 inline constexpr std::int64_t kSchemaVersion = 1;
+inline constexpr std::int64_t kSchemaVersionWithRows = 2;
 
 struct SchemaOptions {
   std::string vfs;             ///< name of the SQLite VFS; empty: the system's

@@ -227,6 +227,14 @@ void SqliteStorage::list_among(std::vector<std::string> objects, const std::stri
   threads_->reader->push(std::move(call));
 }
 
+void SqliteStorage::read_small(std::vector<std::string> urls, bool takes_rows,
+                               std::function<void(Result<storage::SmallPage>)> done) {
+  callbacks_->pages.add(++calls_, std::move(done));
+  threads_->reader->push(SmallCall{caller_, calls_, threads_->writes, std::move(urls), takes_rows});
+}
+
+void SqliteStorage::store_rows(storage::SmallPage page) { threads_->writer->push(std::move(page)); }
+
 Result<void> SqliteStorage::writable() const {
   const WriteState state = threads_->writer->state();
   if (state == WriteState::kStopped)

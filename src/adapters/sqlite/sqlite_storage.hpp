@@ -7,7 +7,7 @@
 
 #include "base/executor.hpp"
 #include "storage/head_source.hpp"
-#include "storage/storage.hpp"
+#include "storage/row_store.hpp"
 
 namespace syncline::adapters {
 
@@ -20,7 +20,9 @@ struct Caller;
 ///
 /// After a failed fsync, or a write that meets a damaged page that is not repaired, every later
 /// append and fold fails until the file is reopened. The failed batch may or may not be stored.
-class SqliteStorage : public storage::Storage, private storage::HeadSource {
+class SqliteStorage : public storage::Storage,
+                      private storage::HeadSource,
+                      private storage::RowStore {
  public:
   struct Options {
     std::int64_t pages_max = 0;  ///< of 4 KiB; past it appends fail as on a full disk; 0: no limit
@@ -75,6 +77,7 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
   void scrub(storage::Scrub what) override;
   std::optional<std::uint64_t> database_bytes() const override;
   storage::HeadSource* head_source() override { return this; }
+  storage::RowStore* row_store() override { return this; }
   Result<void> writable() const override;
   bool has_space_for_file(std::uint64_t bytes) const override;
 
@@ -85,6 +88,9 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
   void take_changes(std::function<void(Result<storage::HeadChanges>)> done) override;
   void list_among(std::vector<std::string> objects, const std::string& glob, std::size_t limit,
                   std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  void read_small(std::vector<std::string> urls, bool takes_rows,
+                  std::function<void(Result<storage::SmallPage>)> done) override;
+  void store_rows(storage::SmallPage page) override;
 
   const std::shared_ptr<Threads> threads_;
   const std::shared_ptr<Callbacks> callbacks_;

@@ -55,6 +55,9 @@ inline constexpr std::size_t kNamesCachedMax = 100'000;
 inline constexpr std::chrono::milliseconds kListTurn{5};
 /// Objects that a list finds by name in one transaction. A commit waits for these look-ups.
 inline constexpr std::size_t kLookUpsAtOnce = 16;
+/// The writer remembers the last change of so many groups of objects. A query's row is not stored
+/// if its group has changed since it was read.
+inline constexpr std::size_t kChangeSlots = 4096;
 
 /// Milliseconds that a connection waits for a lock held by a foreign process that looks into the
 /// file (sqlite3).

@@ -58,6 +58,7 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
   std::unique_ptr<Writer> writer(new Writer(std::move(owned), fresh, progress, std::move(objects),
                                             std::move(identities), options));
   SYNCLINE_TRY(writer->prepare());
+  SYNCLINE_TRY(writer->query_rows_.open());
   SYNCLINE_TRY(writer->find_fresh_rows());
   writer->database_->keep_log_on_close(false);
   writer->repairs_left_ = options.repairs ? kRepairsMax : 0;
@@ -195,6 +196,7 @@ std::optional<CommitPacer::Time> Writer::pace(const std::vector<WriteCall>& call
 
 void Writer::carry_out(std::vector<WriteCall>& calls) {
   std::vector<FoldCall> folds;
+  std::vector<storage::SmallPage> pages;
   std::size_t bytes = 0;
   std::uint64_t writes = 0;
   std::int64_t file_bytes = 0;
@@ -202,6 +204,10 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   for (WriteCall& call : calls) {
     if (const auto* const asked = std::get_if<ScrubCall>(&call)) {
       scrubs_.add(asked->what, std::chrono::steady_clock::now());
+      continue;
+    }
+    if (auto* const page = std::get_if<storage::SmallPage>(&call)) {
+      pages.push_back(std::move(*page));
       continue;
     }
     file_bytes += file_bytes_of(call);
@@ -216,6 +222,7 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
       continue;
     }
     ++writes;
+    query_rows_.count_write();
     if (fold != nullptr) {
       bytes += fold->snapshot.size();
       folds.push_back(std::move(*fold));
@@ -228,6 +235,21 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   if (space_.is_low()) space_.measure();
   space_.add_queued(-file_bytes);
   progress_.advance(writes);
+  if (!pages.empty()) store_rows(pages);
+}
+
+void Writer::store_rows(std::span<const storage::SmallPage> pages) {
+  std::size_t bytes = 0;
+  for (const storage::SmallPage& page : pages)
+    for (const storage::SmallObject& object : page.objects) bytes += object.row.size() + kRowBytes;
+  // They leave as much for edits as files do.
+  const std::optional<storage::Space> space = space_.usable();
+  if (distrusted_ || health_ != WriteState::kWritable || (space && bytes >= space->for_files()))
+    return;
+  if (const Result<void> stored = query_rows_.store(pages); !stored.ok()) {
+    roll_back(stored.error());
+    if (is_corruption(stored.error())) repair_file();
+  }
 }
 
 void Writer::carry_out(AppendCall& call) {
@@ -283,6 +305,7 @@ Result<void> Writer::add(const Record& record) {
   SYNCLINE_TRY(database_->skip_zeroing(record.kind == RecordKind::kErase || space_.is_low()));
   if (record.kind == RecordKind::kErase) return erase(record.object);
   SYNCLINE_TRY_ASSIGN(object, objects_.intern(record.object));
+  SYNCLINE_TRY(query_rows_.note_change(object));
   if (record.kind == RecordKind::kReset) SYNCLINE_TRY(discard_content({object, record.object}));
   if (record.kind != RecordKind::kUpdate) {
     const auto [head, first] = heads_.try_emplace(object, next_head_);
@@ -319,6 +342,7 @@ Result<void> Writer::discard_content(ObjectKey object) {
 Result<void> Writer::erase(const std::string& key) {
   SYNCLINE_TRY_ASSIGN(object, objects_.find(key));
   if (!object) return {};
+  SYNCLINE_TRY(query_rows_.note_change(*object));
   SYNCLINE_TRY(discard_content({*object, key}));
   const auto fresh = fresh_.objects.find(*object);
   Fresh::Object heads = fresh == fresh_.objects.end() ? Fresh::Object{} : fresh->second;
@@ -489,6 +513,7 @@ Result<void> Writer::fold(const FoldCall& call, Dropped& fresh_dropped) {
     const auto stored_upto = folded ? static_cast<std::uint64_t>(select.integer(0)) : 0;
     if (call.upto < stored_upto) return storage::stale_fold(call.object, call.upto, stored_upto);
   }
+  SYNCLINE_TRY(query_rows_.note_change(*object));
   // Dropped first: on a full disk that may be what makes room for the snapshot.
   SYNCLINE_TRY_ASSIGN(dropped, drop_rows(*object, std::min(call.upto, call.keep_from)));
   // An earlier fold's are counted again.
@@ -541,6 +566,7 @@ Result<bool> Writer::drop_row(std::int64_t row, std::uint64_t upto) {
 void Writer::roll_back(const Error& error) {
   added_.clear();
   heads_.clear();
+  query_rows_.rolled_back();
   objects_.forget();
   identities_.forget();
   if (database_->in_transaction()) static_cast<void>(database_->execute("ROLLBACK"));
@@ -589,6 +615,7 @@ bool Writer::repair_file() {
   objects_.forget();
   identities_.forget();
   if (const Result<void> found = find_fresh_rows(); !found.ok()) distrust(found.error());
+  if (const Result<void> opened = query_rows_.open(); !opened.ok()) distrust(opened.error());
   ++fresh_.repairs;
   upkeep_.write_succeeded();
   return !distrusted_;

@@ -19,6 +19,7 @@
 #include "adapters/sqlite/dispatch_budget.hpp"
 #include "adapters/sqlite/fresh.hpp"
 #include "adapters/sqlite/names.hpp"
+#include "adapters/sqlite/query_rows.hpp"
 #include "adapters/sqlite/rows.hpp"
 #include "adapters/sqlite/scrub_schedule.hpp"
 #include "adapters/sqlite/upkeep.hpp"
@@ -79,6 +80,8 @@ class Writer {
 
   void carry_out(AppendCall& call);
   void carry_out(std::vector<FoldCall> folds);
+  /// The rows are only a cache, so it drops them where the disk is short or fails.
+  void store_rows(std::span<const storage::SmallPage> pages);
 
   /// Fails if `bytes` of content do not fit. With 0 bytes, it makes space for a deletion. May
   /// commit.
@@ -122,6 +125,7 @@ class Writer {
   Names identities_;
   Statements statements_;
   Snapshots snapshots_;
+  QueryRowWriter query_rows_{*database_, fresh_.has_query_rows};
   Health health_ = WriteState::kWritable;
   DiskSpace space_;
   Upkeep upkeep_{*database_, space_, health_};

@@ -286,8 +286,10 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
   if (except == nullptr)
     SYNCLINE_TRY(check_file_counts(room_.url(), files_.size(), uploads_.size()));
   const std::uint64_t reserved = except != nullptr ? except->reserved_bytes() : 0;
-  if (const auto& tenant = room_.state.tenant; tenant && (except == nullptr || bytes > reserved) &&
-                                               !tenant->has_space_for_upload(bytes - reserved))
+  if (const auto& tenant = room_.state.tenant;
+      tenant && (except == nullptr || bytes > reserved) &&
+      !tenant->has_space_for_upload(except != nullptr ? bytes - reserved
+                                                      : bytes + stored::Tenant::kFileBytes))
     return tenant->refuse(stored::Tenant::kTotalBytes);
   // Uploads that have begun come first, or all of them could fail halfway.
   return store_.check_space(except == nullptr ? bytes + expected : bytes - except->record.size);
@@ -296,7 +298,8 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
 void Files::reserve_for_tenant(Upload& upload) const {
   const std::shared_ptr<stored::Tenant>& tenant = room_.state.tenant;
   if (!tenant) return;
-  const auto bytes = static_cast<std::int64_t>(upload.reserved_bytes());
+  const auto bytes =
+      static_cast<std::int64_t>(upload.reserved_bytes() + stored::Tenant::kFileBytes);
   tenant->add_uploading(bytes);
   upload.reservation = Handle([tenant, bytes] { tenant->add_uploading(-bytes); });
 }
@@ -316,7 +319,8 @@ void Files::stored(const std::string& file, const Result<void>& result) {
     for (const Call late : upload.calls)
       reject(late, interrupted_upload(room_.url(), "it was finished"));
     if (const auto& tenant = room_.state.tenant)
-      tenant->add(stored::Tenant::kTotalBytes, static_cast<std::int64_t>(upload.record.size));
+      tenant->add(stored::Tenant::kTotalBytes,
+                  static_cast<std::int64_t>(upload.record.size + stored::Tenant::kFileBytes));
     add_file(file, std::move(upload.record));
     uploads_.erase(found);
   } else if (!upload.calls.empty()) {
@@ -394,6 +398,7 @@ void Files::remove(Call call, const stored::FileRecord& record) {
                  if (!marked.ok()) return reject(call, marked.error());
                  if (const auto removed = files_.extract(file))
                    file_bytes_ -= removed.mapped().size;
+                 if (const auto& tenant = room_.state.tenant) tenant->note_freed();
                  // The file is gone, even if the edits in progress fail.
                  room_.subscribers.send(open_.at(call).message.from,
                                         bus::Done{.request = request_of(call).request});

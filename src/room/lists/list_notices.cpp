@@ -13,11 +13,11 @@ void ListNotices::publish_changes() {
   const bool was_read = std::exchange(is_read_, false);
   // A list that opens before the change is durable may not find it in the storage.
   if (concerns_all) notify_others({}, timed_head(room_.state.head));
-  if (topics_.empty()) return sights_.clear();
   const std::vector<ListTopics::Topic> matching = topics_.matching(room_.url());
-  // A query that opens before then may find the old values in a cache.
-  if (!concerns_all && was_read && std::ranges::any_of(matching, &ListTopic::follows_reads))
-    notify_others(matching, {});
+  // A query that opens before then may find the old values in a cache, also on a hub whose topics
+  // have yet to arrive.
+  if (!concerns_all && was_read) notify_others(matching, {});
+  if (matching.empty()) return sights_.clear();
   // The directory tells a list about all rules but those that a subdocument inherits.
   const Bytes inherited = room_.state.head.parent ? timed_head(room_.state.head) : Bytes();
   decltype(sights_) sights;

@@ -64,7 +64,7 @@ class ListTopics {
   }
   /// Sends that notice to each matching topic.
   void notify(const std::string& url) const;
-  /// Tells every topic that any of its objects may have changed.
+  /// Tells every topic that the rights to any of its objects may have changed.
   void notify_all() const;
 
  private:

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "bus/requests.hpp"
+#include "bus/untested.hpp"
 #include "query/searched_texts.hpp"
 #include "room/lists/list_entry.hpp"
+#include "room/lists/small_fields.hpp"
 #include "room/request_copy.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
@@ -20,6 +22,9 @@ struct RowReading {
   query::Query query;
   bool has_entry = false;
   bool is_shared = false;
+  bool has_fields = false;
+  /// Null for everything.
+  std::shared_ptr<const access::Sight> whole = {};
   /// Shows the attributes and the entry's paths; null if there are none.
   std::shared_ptr<const access::Sight> selected;
   /// Null for everything.
@@ -54,34 +59,51 @@ Result<RowReading> reading_of(const RoomServices& room, const bus::Message& mess
   const Value* const expected = request.find("sight");
   reading.is_shared = expected != nullptr && !room.state.head.parent &&
                       *expected == Value(whole ? whole->key() : Bytes());
+  reading.has_fields = reading.is_shared && !reading.has_entry && !room.jobs.is_large() &&
+                       has_small_fields(room.state);
+  reading.whole = whole;
   if (reading.query.has_versions) reading.about.set("version", version_of(room.state));
   if (reading.has_entry || reading.query.has_versions)
     add_stamp(reading.about, room.state, whole.get());
   return reading;
 }
 
+Error untested(const Error& error) {
+  return error.code() == Code::kTooLarge ? Error(error.code(), bus::kUntested, error.message())
+                                         : error;
+}
+
 /// Thread: whichever has the document.
 Result<Value> read_row(const stored::ObjectState& state, RowReading& reading) {
   const std::string& url = state.head.url;
-  Result<Value> value =
-      reading.selected ? read_value(*visible_copy(state, *reading.selected), {}, kQuickReadBytes)
-                       : Value::object();
-  if (!value.ok()) return check_entry_size(url, value).error();
+  const auto copy_for = [&state](const std::shared_ptr<const access::Sight>& sight) {
+    return visible_copy(state, sight ? *sight : access::Sight::everything());
+  };
+  const auto value_for = [&](const std::shared_ptr<const access::Sight>& sight) {
+    return read_value(*copy_for(sight), {}, kQuickReadBytes);
+  };
+  Result<Value> value = reading.has_fields ? value_for(reading.whole) : Value::object();
+  // A field that the query does not name may be nested too deeply.
+  reading.has_fields &= value.ok();
+  if (!reading.has_fields) value = reading.selected ? value_for(reading.selected) : Value::object();
+  if (!value.ok()) return untested(check_entry_size(url, value).error());
   Value::Array cells;
   for (const query::Attribute& attribute : reading.query.attributes) {
     cells.push_back(attribute.in(reading.about, *value));
-    if (cells.back().kind() >= Value::Kind::kString)
-      SYNCLINE_TRY(check_entry_size(url, cells.back()));
+    if (cells.back().kind() < Value::Kind::kString) continue;
+    if (const Result<void> fits = check_entry_size(url, cells.back()); !fits.ok())
+      return untested(fits.error());
   }
   if (const query::Search& search = reading.query.search; search.has_words()) {
-    const std::vector<std::string> texts = query::searched_texts(
-        *visible_copy(state, reading.searched ? *reading.searched : access::Sight::everything()));
+    const std::vector<std::string> texts = query::searched_texts(*copy_for(reading.searched));
     cells.emplace_back(query::words_of(texts));
     if (reading.has_entry) reading.about.set("excerpt", search.excerpt(texts));
   }
   Value row = Value::object();
   row.set("cells", std::move(cells));
   row.set("shared", reading.is_shared);
+  if (reading.is_shared) row.set("seq", state.seq);
+  if (reading.has_fields) row.set("fields", encode_fields(state, *value));
   if (!reading.has_entry) return row;
   // The answer nests the value one level deeper than an entry does.
   if (const Result<void> fits = check_entry_size(url, Value::array({*value})); fits.ok())
@@ -123,6 +145,8 @@ Result<QueryRow> QueryRow::from(Result<bus::Body> reply, const query::Query& que
   Value& fields = answer->value;
   QueryRow row{std::move(fields["cells"]).items(), fields["shared"].boolean(),
                fields.find("about") != nullptr ? std::move(fields["about"]) : Value()};
+  if (const Value* const small = fields.find("fields")) row.fields = small->binary();
+  if (const Value* const seq = fields.find("seq")) row.seq = seq->as<std::uint64_t>();
   const bool has_words = query.search.has_words();
   if (row.cells.size() != query.attributes.size() + (has_words ? 1 : 0) ||
       (has_words && !row.cells.back().is_string()))

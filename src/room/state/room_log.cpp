@@ -215,7 +215,10 @@ void RoomLog::count_for_tenant(const std::vector<storage::Record>& records,
   for (const storage::Record& record : records)
     if (record.kind == storage::RecordKind::kHead)
       tenant.add(stored::Tenant::kTotalBytes, state_.weigh_head(record.bytes.size()));
-  if (state_.head.deleted_ms) tenant.add(stored::Tenant::kObjects, -1);
+  if (state_.head.deleted_ms) {
+    tenant.add(stored::Tenant::kObjects, -1);
+    tenant.note_freed();
+  }
   tenant.add(stored::Tenant::kTotalBytes,
              static_cast<std::int64_t>(update_bytes) * (recording() ? 2 : 1));
 }
@@ -303,6 +306,7 @@ void RoomLog::finish_fold(const Result<void>& result) {
     state_.unfolded_updates -= fold_.updates;
     state_.head.holders.stored(fold_.holders);
     fold_again_at_ = 0;
+    if (state_.tenant) state_.tenant->note_freed();
   } else {
     // No data is lost: the log only stays long.
     log::warning("room",

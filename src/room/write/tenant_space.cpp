@@ -1,6 +1,7 @@
 #include "room/write/tenant_space.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "bus/tenants.hpp"
@@ -26,13 +27,6 @@ bool TenantSpace::admits(std::size_t added, FunctionRef<std::size_t()> freed) co
 Error TenantSpace::refuse() const {
   if (const auto limit = reached_limit()) return room_.state.tenant->refuse(*limit);
   return {Code::kTooLarge, bus::kTenantFull, "the tenant had no room for earlier changes"};
-}
-
-Result<void> TenantSpace::check_new_objects(std::size_t count) const {
-  const std::shared_ptr<Tenant>& tenant = room_.state.tenant;
-  if (const auto limit = tenant && count > 0 ? tenant->limit_on_creation(count) : std::nullopt)
-    return tenant->refuse(*limit);
-  return {};
 }
 
 Result<void> TenantSpace::check_request(const bus::Body& request) const {
@@ -88,6 +82,15 @@ void TenantSpace::note_write() {
     const Handle fired = std::exchange(fold_timer_, {});
     room_.log.request_fold();
   });
+}
+
+Result<void> check_new_objects(const Ports& ports, std::span<const std::string> urls) {
+  std::map<std::shared_ptr<Tenant>, std::uint64_t> counts;
+  for (const std::string& url : urls)
+    if (const std::shared_ptr<Tenant> tenant = ports.tenant_of(url))
+      if (const auto limit = tenant->limit_on_creation(++counts[tenant]))
+        return tenant->refuse(*limit);
+  return {};
 }
 
 void ask_for_missing(const RoomServices& room, Member& member) {

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 
 #include "base/function_ref.hpp"
 #include "room/services.hpp"
@@ -24,8 +25,6 @@ class TenantSpace {
   bool admits(std::size_t added, FunctionRef<std::size_t()> freed) const;
   /// Returns the 413 "tenant_full" error.
   Error refuse() const;
-  /// Whether the tenant may have so many more objects, such as subdocuments.
-  Result<void> check_new_objects(std::size_t count) const;
   /// Whether a request other than a write may be handled. Some of them store more.
   Result<void> check_request(const bus::Body& request) const;
 
@@ -44,6 +43,9 @@ class TenantSpace {
   Handle fold_timer_;
   Handle space_timer_;
 };
+
+/// Whether the tenants of `urls` may have these further objects. Error: 413 "tenant_full".
+Result<void> check_new_objects(const Ports& ports, std::span<const std::string> urls);
 
 /// Sends a Yjs client a sync step 1, unless it has yet to answer the last one.
 void ask_for_missing(const RoomServices& room, Member& member);

@@ -170,7 +170,8 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     SYNCLINE_TRY(make_edit(write, author.identity));
   } else {
     write.subdocuments = rooms_of_subdocuments(update, room_.url(), author.token.get());
-    if (const auto fit = tenant_.check_new_objects(write.is_first ? 0 : write.subdocuments.size());
+    if (const auto fit =
+            write.is_first ? Result<void>() : check_new_objects(room_.ports, write.subdocuments);
         !fit.ok()) {
       reject_whole(write, fit.error());
       return {};

@@ -239,7 +239,7 @@ std::weak_ptr<void> MemoryBudget::evict_for(std::uint64_t bytes, const Tenant* t
   const auto round = std::make_shared<bool>();
   eviction_ = round;
   for (const Evictor& evictor : evictors_)
-    evictor(round, fits_hub ? tenant->url_prefix() : std::string());
+    evictor(round, fits_hub ? tenant->shared_from_this() : nullptr);
   return eviction_;
 }
 

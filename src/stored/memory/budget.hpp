@@ -49,9 +49,10 @@ class MemoryBudget {
     std::uint64_t bytes = 0;
     Handle claim;
   };
-  /// Unloads the idle rooms of one thread whose URLs start with `prefix`, and then drops `round`.
-  /// It must not block.
-  using Evictor = std::function<void(std::shared_ptr<void> round, const std::string& prefix)>;
+  /// Unloads the idle rooms of one thread, only those of `tenant` unless that is null, and then
+  /// drops `round`. It must not block.
+  using Evictor =
+      std::function<void(std::shared_ptr<void> round, std::shared_ptr<const Tenant> tenant)>;
 
   /// `read_limit` returns bytes. It is called again as claims grow, on any thread.
   /// `lock` excludes other threads until its handle ends.

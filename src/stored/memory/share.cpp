@@ -38,7 +38,9 @@ bool MemoryShare::fits_tenant(std::uint64_t held, MemoryBudget::Use use) const {
   const auto others =
       static_cast<std::uint64_t>(tenant_->balance(Tenant::kMemoryBytes) - tenant_bytes_);
   // Otherwise an object above the limit could never be read, or shrink.
-  if (others == 0 && use == MemoryBudget::Use::kLoad) return true;
+  if (others == static_cast<std::uint64_t>(tenant_->list_bytes()) &&
+      use == MemoryBudget::Use::kLoad)
+    return true;
   return others + held + head_bytes_ <= tenant_->limit(Tenant::kMemoryBytes);
 }
 

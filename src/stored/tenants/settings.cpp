@@ -22,12 +22,14 @@ struct Amount {
 constexpr std::array kAmounts = {Amount{"total_bytes", &TenantLimits::total_bytes, 0},
                                  Amount{"objects", &TenantLimits::objects, 0},
                                  Amount{"memory_bytes", &TenantLimits::memory_bytes, 1}};
+constexpr std::array kRates = {std::pair("written_bytes", &TenantLimits::written_bytes),
+                               std::pair("scan_ms", &TenantLimits::scan_ms)};
 
 /// Returns `limits` with the changes of `given`.
 Result<TenantLimits> read_limits(const Value& given, const std::string& where,
                                  TenantLimits limits) {
-  SYNCLINE_TRY(encoding::check_fields(given, where,
-                                      {"total_bytes", "objects", "memory_bytes", "written_bytes"}));
+  SYNCLINE_TRY(encoding::check_fields(
+      given, where, {"total_bytes", "objects", "memory_bytes", "written_bytes", "scan_ms"}));
   for (const auto& [key, field, min] : kAmounts) {
     const Value* const value = given.find(key);
     if (value == nullptr) continue;
@@ -37,12 +39,25 @@ Result<TenantLimits> read_limits(const Value& given, const std::string& where,
                                                                   encoding::kMaxSafeInteger));
     limits.*field = amount;
   }
-  if (const Value* const value = given.find("written_bytes")) {
-    SYNCLINE_TRY_ASSIGN(
-        rate, value->is_null() ? Rate() : encoding::read_rate(*value, where + ".written_bytes"));
-    limits.written_bytes = rate;
+  for (const auto& [key, field] : kRates) {
+    const Value* const value = given.find(key);
+    if (value == nullptr) continue;
+    SYNCLINE_TRY_ASSIGN(rate,
+                        value->is_null() ? Rate() : encoding::read_rate(*value, where + "." + key));
+    limits.*field = rate;
   }
   return limits;
+}
+
+/// A space at the edge of a segment is valid in a URL, but is almost always a slip.
+Result<void> check_spaces(const std::string& what, std::string_view text) {
+  const std::string framed = '/' + std::string(text) + '/';
+  for (const std::string space : {" ", "\t", "\n", "\r", "\u00a0"})
+    if (framed.find('/' + space) != std::string::npos ||
+        framed.find(space + '/') != std::string::npos)
+      return Error(Code::kMalformed, what + " " + encoding::write_json_short(std::string(text)) +
+                                         " has a stray space: remove it, or write it as %20");
+  return {};
 }
 
 Result<std::string> read_prefix(const Value& pattern) {
@@ -50,6 +65,7 @@ Result<std::string> read_prefix(const Value& pattern) {
       "tenants.pattern", pattern,
       R"(a glob such as "orgs/*/**", whose first wildcard is the whole segment that names the tenant, followed by /**)");
   if (!pattern.is_string() || pattern.string().starts_with('/')) return invalid;
+  SYNCLINE_TRY(check_spaces("tenants.pattern:", pattern.string()));
   const Result<std::string> glob = bus::named_glob(pattern.string());
   if (!glob.ok() || !glob->ends_with(kPatternEnd)) return invalid;
   std::string prefix = glob->substr(0, glob->size() - kPatternEnd.size());
@@ -64,21 +80,26 @@ Value TenantLimits::to_value() const {
   Value all = Value::object();
   for (const auto& [key, field, min] : kAmounts)
     all.set(key, this->*field == kNone ? Value() : Value(this->*field));
-  all.set("written_bytes", written_bytes.limit == 0
-                               ? Value()
-                               : Value::object({{"limit", written_bytes.limit},
-                                                {"seconds", written_bytes.period.count()}}));
+  for (const auto& [key, field] : kRates) {
+    const Rate& rate = this->*field;
+    all.set(key, rate.limit == 0
+                     ? Value()
+                     : Value::object({{"limit", rate.limit}, {"seconds", rate.period.count()}}));
+  }
   return all;
 }
 
-std::string_view TenantSettings::name_in(std::string_view url) const {
-  if (prefix.empty() || !url.starts_with(prefix)) return {};
+std::string_view TenantSettings::name_in(std::string_view prefix, std::string_view url) {
+  if (prefix.empty()) return {};
+  if (!url.starts_with(prefix)) return kOutside;
   url.remove_prefix(prefix.size());
   const std::size_t end = url.find('/');
-  return end == std::string_view::npos ? std::string_view() : url.substr(0, end);
+  return end == std::string_view::npos || end == 0 ? kOutside : url.substr(0, end);
 }
 
 Result<std::string> TenantSettings::canonical_name(std::string_view text) const {
+  if (text == kOutside) return std::string(text);
+  SYNCLINE_TRY(check_spaces("the tenant name", text));
   const Result<std::string> glob = bus::url_glob(prefix_of(text));
   const std::string name(glob.ok() ? name_in(*glob) : "");
   if (!name.empty() && *glob == prefix_of(name) && name.find('*') == std::string::npos) return name;

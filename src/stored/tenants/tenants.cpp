@@ -17,9 +17,9 @@ std::shared_ptr<const TenantSettings> Tenants::settings() const {
 std::shared_ptr<Tenant> Tenants::of(std::string_view url) {
   const Handle locked = lock();
   const std::string_view name = settings_->name_in(url);
-  if (name.empty()) return nullptr;
+  if (name.empty() || url.empty()) return nullptr;
   if (const auto found = tenants_.find(name); found != tenants_.end()) return found->second;
-  const auto tenant = std::make_shared<Tenant>(std::string(name), settings_->prefix_of(name));
+  const auto tenant = std::make_shared<Tenant>(std::string(name), *settings_);
   tenant->set_limits(settings_->limits_of(name));
   return tenants_.emplace(name, tenant).first->second;
 }
@@ -35,7 +35,8 @@ std::vector<std::shared_ptr<Tenant>> Tenants::all() const {
 void Tenants::sweep() {
   const Handle locked = lock();
   std::erase_if(tenants_, [](const auto& one) {
-    return one.second.use_count() == 1 && one.second->used(Tenant::kObjects) == 0;
+    return one.second.use_count() == 1 && one.second->used(Tenant::kObjects) == 0 &&
+           one.second->used(Tenant::kTotalBytes) == 0;
   });
 }
 

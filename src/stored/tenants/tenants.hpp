@@ -24,10 +24,10 @@ class Tenants {
   void configure(TenantSettings settings);
   std::shared_ptr<const TenantSettings> settings() const;
 
-  /// Null if the canonical `url` belongs to no tenant.
+  /// Null if the hub has no tenants, or `url` is empty. It must be canonical.
   std::shared_ptr<Tenant> of(std::string_view url);
   std::vector<std::shared_ptr<Tenant>> all() const;
-  /// Forgets the tenants that have no object, stored or loaded.
+  /// Forgets the tenants that store nothing, and have nothing in memory.
   void sweep();
 
  private:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bus/stamp.hpp"
+#include "bus/untested.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -236,9 +237,14 @@ bool ListView::update_status(bool is_covered) {
   const std::size_t size = shown_.result.entries.size();
   const bool is_partial = page.more && is_asked() && (list().is_following() || !is_covered);
   std::optional<std::uint64_t> total;
-  if (selector_.query.has_count)
-    total =
-        std::max<std::uint64_t>(ranks_.size(), is_partial && page.total ? corrected_total() : 0);
+  if (selector_.query.has_count) {
+    std::size_t matches = ranks_.size();
+    for (auto rank = ranks_.rbegin(); rank != ranks_.rend() && (*rank)->has_failed; ++rank)
+      if (const Error* const error = list().error_of((*rank)->url);
+          error && bus::is_untested(*error))
+        --matches;
+    total = std::max<std::uint64_t>(matches, is_partial && page.total ? corrected_total() : 0);
+  }
   bool differs = !is_same(shown_.error, list().error());
   shown_.error = list().error();
   const auto set = [&differs](auto& field, const auto& value) {

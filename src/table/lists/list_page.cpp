@@ -45,7 +45,7 @@ void ListPage::read_entry(const std::string& url) {
 
 void ListPage::entry_read(const std::string& url, const Result<bus::Body>& reply) {
   if (const auto* const entry = reply.ok() ? std::get_if<bus::ValueReply>(&*reply) : nullptr) {
-    entries_[url] = keep(entry->value);
+    entries_[url] = keep(url, entry->value);
     return trim();
   }
   const Error error = reply.ok() ? bus::unexpected(*reply) : reply.error();
@@ -63,7 +63,7 @@ void ListPage::entry_read(const std::string& url, const Result<bus::Body>& reply
   }
   Value about = encoding::Reader(*listed->second).any();
   room::set_entry_error(about, error);
-  listed->second = keep(about);
+  listed->second = keep(url, about);
 }
 
 void ListPage::trim() {
@@ -96,7 +96,7 @@ void ListPage::listed(std::uint64_t wanted, Result<bus::Body> reply) {
     known_upto_ = entry.url;
     if (!request().only.empty()) due_.insert(entry.url);
     entry.about.set("value", Value::object());
-    entries_[std::move(entry.url)] = keep(entry.about);
+    entries_[entry.url] = keep(entry.url, entry.about);
   }
   continue_round();
 }

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/glob.hpp"
 #include "encoding/lib0.hpp"
 #include "room/lists/list_entry.hpp"
 #include "table/tuning.hpp"
@@ -26,18 +27,39 @@ ListRounds::ListRounds(const room::Ports& ports, bus::Message watch, Hooks hooks
       limit_(static_cast<std::size_t>(request().limit)),
       unanswered_{request().request},
       next_limit_(limit_) {
+  // It holds its request, and a parsed form. A caller without a grant cannot charge the glob's
+  // tenant.
+  encoding::Writer options;
+  options.any(Value::array({request().options, request().only}));
+  std::string_view home = glob_prefix(request().glob);
+  const access::Token* const token = watch_.token.get();
+  if (access::role_on(token, home) == access::Role::kNone && !token->grants.empty())
+    home = glob_prefix(token->grants.front().object);
+  check_memory(own_bytes_.grow_to(kListBytes + 8 * options.bytes().size(), home));
   wake();
 }
 
 void ListRounds::touch(const std::string& url) {
-  if (url.empty() || touched_.size() >= kTouchedPerList) {
+  if (!url.empty() && (all_touched_ || url <= request().after ||
+                       access::role_on(watch_.token.get(), url) == access::Role::kNone))
+    return;
+  if (url.empty() || touched_.size() >= kTouchedPerList ||
+      !touched_bytes_.grow_to((touched_.size() + 1) * (kListNodeBytes + url.size()), url).ok()) {
     all_touched_ = true;
     touched_.clear();
-  } else if (url > request().after &&
-             access::role_on(watch_.token.get(), url) != access::Role::kNone) {
+    touched_bytes_.shrink_to(0);
+  } else {
     touched_.insert(url);
   }
   wake();
+}
+
+bool ListRounds::check_memory(const Result<void>& taken) {
+  if (!taken.ok() && !lack_of_memory_) {
+    lack_of_memory_ = taken.error();
+    ports_.executor.post(scope_.bind([this] { stop({}); }));
+  }
+  return taken.ok();
 }
 
 void ListRounds::watch_clock() {
@@ -78,7 +100,7 @@ void ListRounds::end(const Error& why, bool was_closed) const {
 
 void ListRounds::stop(const Result<void>& why) const {
   // Copies, because the call destroys this list.
-  std::function(hooks_.on_ended)(Result<void>(why));
+  std::function(hooks_.on_ended)(lack_of_memory_ ? *lack_of_memory_ : Result<void>(why));
 }
 
 void ListRounds::ask(bus::Address to, bus::Body body, OnReply on_reply) {
@@ -100,6 +122,7 @@ void ListRounds::wake() {
   ports_.executor.post(scope_.bind([this] {
     limit_ = next_limit_;
     for (const bus::RequestId resize : std::exchange(resizes_, {})) unanswered_.push_back(resize);
+    touched_bytes_.shrink_to(0);
     start_round(std::exchange(touched_, {}), std::exchange(all_touched_, false));
   }));
 }
@@ -113,7 +136,7 @@ void ListRounds::finish_round(Duration pause) {
   });
 }
 
-SharedBytes ListRounds::keep(Value about) const {
+SharedBytes ListRounds::keep(const std::string& url, Value about) {
   // REST and clients of 0.7 get neither.
   if (!request().takes_stamps)
     std::erase_if(about.members(), [has_versions = about.find("version") !=
@@ -142,7 +165,15 @@ SharedBytes ListRounds::keep(Value about) const {
   };
   bytes.shrink_to_fit();
   hooks_.session_bytes->entries += bytes.size();
-  Handle counted([all = hooks_.session_bytes, size = bytes.size()] { all->entries -= size; });
+  // A second copy is on its way to the caller.
+  std::uint64_t memory = 2 * (bytes.size() + url.size() + kListNodeBytes);
+  std::shared_ptr<ListSpace::Account> account = space().account_of(url);
+  if (lack_of_memory_ || !check_memory(space().take(*account, memory))) memory = 0;
+  Handle counted([all = hooks_.session_bytes, size = bytes.size(), &space = space(),
+                  account = std::move(account), memory] {
+    all->entries -= size;
+    space.give_back(*account, memory);
+  });
   const auto kept = std::make_shared<const Counted>(Counted{std::move(bytes), std::move(counted)});
   return {kept, &kept->bytes};
 }
@@ -158,6 +189,7 @@ void ListRounds::show(const std::string& url, const SharedBytes& about) {
 }
 
 void ListRounds::publish(bool more, const Value& total) {
+  if (lack_of_memory_) return;
   const bool differs = !change_.entries.empty() || !change_.removed.empty() || more != sent_more_ ||
                        total != sent_total_;
   sent_more_ = more;

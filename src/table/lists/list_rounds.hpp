@@ -19,6 +19,7 @@
 #include "bus/list_hashes.hpp"
 #include "room/ports.hpp"
 #include "table/lists/audience.hpp"
+#include "table/lists/list_space.hpp"
 
 namespace syncline::table {
 
@@ -43,6 +44,8 @@ class ListRounds {
     /// Destroys the list. The caller is told the error, if there is one.
     std::function<void(const Result<void>&)> on_ended;
     std::shared_ptr<SessionBytes> session_bytes;
+    /// Must outlive the list.
+    ListSpace& space;
   };
 
   /// `watch` has a valid WatchList with a canonical glob. `ports` must outlive the list. The first
@@ -86,8 +89,10 @@ class ListRounds {
 
   std::size_t limit() const { return limit_; }
   bool is_answered() const { return is_answered_; }
-  /// Encodes an entry, and counts it while it is kept. One that does not fit becomes an error.
-  SharedBytes keep(Value about) const;
+  ListSpace& space() const { return hooks_.space; }
+  /// Encodes an entry, and counts it while it is kept. One that does not fit the connection's limit
+  /// becomes an error. If it does not fit the memory, the list publishes no more and soon stops.
+  SharedBytes keep(const std::string& url, Value about);
   /// What the caller has.
   const std::map<std::string, SharedBytes>& sent() const { return sent_; }
   /// Adds an entry to the next message, unless the caller has it. Null removes it.
@@ -97,6 +102,8 @@ class ListRounds {
 
  private:
   void wake();
+  /// Stops the list in a later turn, unless `taken` is ok.
+  bool check_memory(const Result<void>& taken);
   /// Adds the hashes to `change`, whose summary is an object.
   void add_hashes(bus::ListChanged& change);
   void send(bus::Body body) const;
@@ -104,6 +111,9 @@ class ListRounds {
   const room::Ports& ports_;
   const bus::Message watch_;
   const Hooks hooks_;
+
+  ListBytes own_bytes_{hooks_.space};
+  std::optional<Error> lack_of_memory_;
 
   std::size_t limit_;
   std::map<std::string, SharedBytes> sent_;
@@ -118,6 +128,7 @@ class ListRounds {
 
   // For the next round.
   std::set<std::string> touched_;
+  ListBytes touched_bytes_{hooks_.space};
   bool all_touched_ = true;
   std::vector<bus::RequestId> resizes_;
   std::size_t next_limit_;

@@ -73,6 +73,8 @@ void LiveLists::receive(bus::Message message) {
   if (const auto* changed = internal_in<TopicChanged>(message)) {
     // Whichever topic hears of a change first, its lists must not find the old row.
     if (const std::string* const glob = topics_.pass_on(*changed)) cache_.drop(*glob, changed->url);
+  } else if (const auto* read = internal_in<ReadUnloaded>(message); read && read->batch) {
+    unloaded_.receive(read->batch);
   } else if (std::holds_alternative<bus::WatchList>(message.body)) {
     if (const Result<void> opened = watch(message); !opened.ok())
       ports_.bus.refuse(message, opened.error());
@@ -129,7 +131,8 @@ Result<void> LiveLists::watch(bus::Message message) {
                               },
                           .session_bytes = others.empty()
                                                ? std::make_shared<SessionBytes>()
-                                               : lists_.at(others.front()).page->session_bytes()};
+                                               : lists_.at(others.front()).page->session_bytes(),
+                          .space = space_};
   if (!request.options.is_null()) {
     SYNCLINE_TRY_ASSIGN(opened, open_query(message, std::move(hooks)));
     lists_.emplace(id, std::move(opened));
@@ -151,7 +154,9 @@ Result<LiveLists::Watched> LiveLists::open_query(const bus::Message& message,
                  R"(the options "after" and "order" exclude each other: raise the limit instead)");
   SYNCLINE_TRY_ASSIGN(lease, cache_.lease(message.identity, request.glob, query));
   Watched opened{std::make_unique<QueryPage>(
-      message, std::move(hooks), QuerySource{ports_, directory_, turns_, query, std::move(lease)})};
+      message, std::move(hooks),
+      QuerySource{ports_, directory_, turns_, unloaded_, slow_queries_,
+                  std::make_shared<const query::Query>(query), std::move(lease)})};
   if (!query.is_once)
     opened.topic = topics_.watch(request.glob, topic_of(query, request.only), opened.page.get());
   return opened;
@@ -164,10 +169,23 @@ void LiveLists::end(const ListId& id, const Error& why, bool was_closed) {
   ended.mapped().page->end(why, was_closed);
 }
 
-void LiveLists::cluster_changed() {
-  cache_.drop_all();
-  for (const auto& [id, list] : lists_) list.page->touch({});
+void LiveLists::cluster_changed(const FindChanges& find_changes) {
+  doubt_.cancel();
   topics_.register_all();
+  if (!find_changes || cache_.bytes() == 0) return end_doubt(nullptr);
+  held_ = turns_.hold();
+  // Once all tables have answered, they have the topics, and announce each later change.
+  const auto on_surveyed = [this, find_changes](const Result<bus::Entries>& surveyed) {
+    if (!surveyed.ok()) return end_doubt(nullptr);
+    find_changes(doubt_.bind(std::bind_front(&LiveLists::end_doubt, this)));
+  };
+  directory_.survey({}, std::string(bus::kLists), {}, doubt_.bind(on_surveyed));
+}
+
+void LiveLists::end_doubt(const QueryCache::HasChanged& has_changed) {
+  cache_.drop_changed(has_changed);
+  held_.reset();
+  for (const auto& [id, list] : lists_) list.page->touch({});
 }
 
 void LiveLists::ask(bus::Message request, ListRounds::OnReply on_reply) {

@@ -3,16 +3,19 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/log_throttle.hpp"
 #include "table/lists/list_rounds.hpp"
 #include "table/lists/watched_topics.hpp"
 #include "table/queries/query_cache.hpp"
 #include "table/queries/scan_turns.hpp"
+#include "table/queries/unloaded_reads.hpp"
 
 namespace syncline::table {
 
@@ -28,9 +31,12 @@ class LiveLists final : private bus::Gate {
   LiveLists(const LiveLists&) = delete;
   LiveLists& operator=(const LiveLists&) = delete;
 
+  /// Calls back with the objects that may have changed without a notice; with null if any may have.
+  using FindChanges = std::function<void(std::function<void(QueryCache::HasChanged)>)>;
   /// The hubs of the cluster have changed, and notices may be lost.
-  void cluster_changed();
-  /// The estimated memory of the queries' cache.
+  void cluster_changed(const FindChanges& find_changes = {});
+  /// The estimated memory of the lists, and that of the queries' cache.
+  std::uint64_t list_bytes() const { return space_.used(); }
   std::uint64_t cached_bytes() const { return cache_.bytes(); }
 
  private:
@@ -48,6 +54,7 @@ class LiveLists final : private bus::Gate {
   Result<void> validate(const bus::Address& session, bus::WatchList& request) const;
   Result<Watched> open_query(const bus::Message& message, ListRounds::Hooks hooks);
   void end(const ListId& id, const Error& why, bool was_closed);
+  void end_doubt(const QueryCache::HasChanged& has_changed);
   std::vector<ListId> lists_of(const bus::Address& session) const;
 
   void ask(bus::Message request, ListRounds::OnReply on_reply);
@@ -57,7 +64,13 @@ class LiveLists final : private bus::Gate {
   Directory& directory_;
   WatchedTopics topics_{ports_.bus};
   QueryCache cache_{ports_, topics_};
-  ScanTurns turns_{ports_.executor};
+  ScanTurns turns_{ports_};
+  UnloadedReads unloaded_{ports_};
+  ListSpace space_{ports_};
+  log::Throttle slow_queries_{ports_.executor, "queries"};
+  /// While the cache is in doubt: holds the scans, and guards the steps that end the doubt.
+  Handle held_;
+  CallbackScope doubt_;
   std::map<ListId, Watched> lists_;
   std::map<bus::RequestId, ListRounds::OnReply> asked_;
   bus::RequestId last_request_ = 0;

@@ -65,12 +65,24 @@ void QueryCache::remove_user(const Key& key) {
 
 void QueryCache::drop(const std::string& glob, const std::string& url) {
   const auto table = tables_.find(glob);
-  if (table == tables_.end()) return;
-  url.empty() ? table->second.rows.clear() : table->second.rows.drop(url);
+  if (table != tables_.end()) table->second.rows.drop(url);
 }
 
-void QueryCache::drop_all() {
-  for (auto& [glob, table] : tables_) table.rows.clear();
+void QueryCache::drop_changed(const HasChanged& has_changed) {
+  for (auto& [glob, table] : tables_)
+    table.rows.drop_if({}, [&](const RowCache::Row& row) {
+      return !has_changed || row.is_busy || !row.has_head ||
+             has_changed(row.url, row.seq, row.head_hash);
+    });
+}
+
+void QueryCache::evict(const stored::Tenant* tenant, std::uint64_t bytes) {
+  const std::uint64_t before = space_.used();
+  for (auto& [glob, table] : tables_)
+    table.rows.drop_if(
+        tenant != nullptr ? tenant->url_prefix() : "", [&](const RowCache::Row& row) {
+          return before - space_.used() < bytes && (tenant == nullptr || row.tenant() == tenant);
+        });
 }
 
 void QueryCache::sweep_later() {

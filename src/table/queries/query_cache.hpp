@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -28,14 +29,19 @@ class QueryCache {
 
   /// Both must outlive it.
   QueryCache(const room::Ports& ports, WatchedTopics& topics)
-      : ports_(ports), topics_(topics), space_(ports, [this] { drop_all(); }) {}
+      : ports_(ports), topics_(topics), space_(ports, std::bind_front(&QueryCache::evict, this)) {}
 
   /// Error: kTooFast if the open queries of `identity` need too many columns.
   Result<Lease> lease(const std::string& identity, const std::string& glob,
                       const query::Query& query);
-  /// Drops the row of `url`, or all of the glob's rows if that is empty.
+  /// Drops the row of `url`. That is empty after a change of the hub's rules, which no row depends
+  /// on.
   void drop(const std::string& glob, const std::string& url);
-  void drop_all();
+  /// Whether an object has an update after `seq`, or another head.
+  using HasChanged =
+      std::function<bool(const std::string& url, std::uint64_t seq, std::size_t head_hash)>;
+  /// Drops those rows; all if it is null.
+  void drop_changed(const HasChanged& has_changed);
   std::uint64_t bytes() const { return space_.used(); }
 
  private:
@@ -47,7 +53,7 @@ class QueryCache {
     std::size_t users = 0;
   };
   struct Table {
-    Table(CacheSpace& space, Handle topic) : rows(space, std::move(topic)) {}
+    Table(ListSpace& space, Handle topic) : rows(space, std::move(topic)) {}
     RowCache rows;
     std::map<std::string, Column> columns;
   };
@@ -63,12 +69,13 @@ class QueryCache {
   Result<void> make_room(Uses& uses, const std::vector<Key>& wanted);
   void add_user(const Key& key);
   void remove_user(const Key& key);
+  void evict(const stored::Tenant* tenant, std::uint64_t bytes);
   void sweep_later();
   void sweep();
 
   const room::Ports& ports_;
   WatchedTopics& topics_;
-  CacheSpace space_;
+  ListSpace space_;
   /// By glob.
   std::map<std::string, Table> tables_;
   /// By identity.

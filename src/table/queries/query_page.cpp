@@ -43,19 +43,21 @@ void QueryPage::start_round(std::set<std::string> touched, bool is_all) {
 void QueryPage::scan(std::optional<std::vector<std::string>> urls) {
   if (!urls) ranking_.clear();
   QueryScan::Results& results = *this;
-  scan_ = std::make_unique<QueryScan>(source_, *this, results, std::move(urls));
+  scan_ = std::make_unique<QueryScan>(source_, *this, results, std::move(urls),
+                                      !std::exchange(has_scanned_, true));
 }
 
 void QueryPage::found(const std::string& url, query::Cells cells) {
   if (!outcome_.ok() || !query().matches(cells) || ruled_out_.contains(url)) return;
-  if (failed_.contains(url)) return ranking_.add({.url = url, .has_failed = true});
+  if (const auto failed = failed_.find(url); failed != failed_.end())
+    return ranking_.add({.url = url, .has_failed = true}, failed->second);
   query().order.assign(scratch_, url, cells);
   ranking_.add(scratch_);
-  count_bytes();
+  count_bytes(url);
 }
 
 void QueryPage::found_unreadable(const std::string& url) {
-  if (!ruled_out_.contains(url)) ranking_.add({.url = url, .has_failed = true});
+  if (!ruled_out_.contains(url)) ranking_.add({.url = url, .has_failed = true}, false);
 }
 
 bool QueryPage::needs_more_after(const std::string& url) const {
@@ -68,7 +70,10 @@ void QueryPage::scan_ended(const Result<void>& result) {
   continue_round();
 }
 
-void QueryPage::count_bytes() {
+void QueryPage::count_bytes(const std::string& url) {
+  const std::size_t bytes = ranking_.bytes() + (scan_ ? scan_->bytes() : 0);
+  if (!scan_) ranking_bytes_.shrink_to(bytes);
+  if (const Result<void> taken = ranking_bytes_.grow_to(bytes, url); !taken.ok()) outcome_ = taken;
   std::size_t& all = session_bytes()->rankings;
   const std::size_t before = std::exchange(counted_bytes_, ranking_.bytes());
   all = all - before + counted_bytes_;
@@ -91,13 +96,14 @@ void QueryPage::continue_round() {
       return scan(std::nullopt);
     }
     follow_window();
-    count_bytes();
+    count_bytes(ranking_.window().empty() ? std::string() : ranking_.window().begin()->url);
   }
   for (; outcome_.ok() && !due_.empty() && open_ < kEntryReadsPerList; due_.pop_back())
     read_entry(due_.back());
   if (open_ > 0) return;
   if (!outcome_.ok()) return fail_round();
   retries_ = 0;
+  note_answer();
   publish_window();
   if (query().is_once) return stop({});
   finish_round(query().follows_all_edits() ? kSlowRoundPause : kListRoundPause);
@@ -125,8 +131,7 @@ void QueryPage::read_entry(const std::string& url) {
 
 void QueryPage::entry_read(const std::string& url, Result<bus::Body> reply) {
   const Result<room::QueryRow> row = room::QueryRow::from(std::move(reply), query());
-  if (!row.ok() && is_worth_a_retry(row.error())) return void(outcome_ = row.error());
-  if (!row.ok() && may_pass(row.error())) watch_clock();
+  if (!row.ok() && may_pass(row.error())) return void(outcome_ = row.error());
   if (!row.ok() && !means_unlisted(row.error())) return describe_unreadable(url, row.error());
   if (!row.ok() || !query().matches(row->cell_pointers())) return set_entry(url, nullptr, {});
   query::Rank rank{.url = url, .has_failed = row->about.find("error") != nullptr};
@@ -147,22 +152,23 @@ void QueryPage::describe_unreadable(const std::string& url, const Error& error) 
         } else {
           const query::Rank last{.url = url, .has_failed = true};
           room::set_entry_error(page->entries.front().about, error);
-          set_entry(url, &last, page->entries.front().about);
+          set_entry(url, &last, page->entries.front().about, false);
         }
         continue_round();
       });
 }
 
-void QueryPage::set_entry(const std::string& url, const query::Rank* rank, const Value& about) {
+void QueryPage::set_entry(const std::string& url, const query::Rank* rank, const Value& about,
+                          bool is_match) {
   changed_.insert(url);
   failed_.erase(url);
   if (rank == nullptr) {
     ruled_out_.insert(url);
     return ranking_.remove(url);
   }
-  if (rank->has_failed) failed_.insert(url);
-  ranking_.replace(*rank);
-  entries_[url] = keep(about);
+  if (rank->has_failed) failed_.emplace(url, is_match);
+  ranking_.replace(*rank, is_match);
+  entries_[url] = keep(url, about);
 }
 
 void QueryPage::publish_window() {
@@ -176,9 +182,17 @@ void QueryPage::publish_window() {
   publish(ranking_.has_more(), query().has_count ? Value(ranking_.total()) : Value());
 }
 
+void QueryPage::note_answer() const {
+  if (!is_answered()) source_.ports.counters.queries.add(source_.ports.clock.now() - opened_at_);
+}
+
 void QueryPage::fail_round() {
   const Error error = std::exchange(outcome_, {}).error();
-  if (!may_pass(error) || ++retries_ > kQueryRetries) return stop(error);
+  // A load that lacks memory has already waited for idle objects to leave.
+  if (!may_pass(error) || stored::is_no_memory(error) || ++retries_ > kQueryRetries) {
+    note_answer();
+    return stop(error);
+  }
   due_.clear();
   touch({});
   finish_round(kListRetryPause);

@@ -26,7 +26,7 @@ class QueryPage final : public ListRounds, private QueryScan::Results {
   ~QueryPage() override;
 
  private:
-  const query::Query& query() const { return source_.query; }
+  const query::Query& query() const { return *source_.query; }
 
   void start_round(std::set<std::string> touched, bool is_all) override;
   /// Without `urls`, the scan ranks all objects again.
@@ -44,20 +44,26 @@ class QueryPage final : public ListRounds, private QueryScan::Results {
   /// Lists the object with `error`, if the directory lists it for the caller.
   void describe_unreadable(const std::string& url, const Error& error);
   /// `rank` is null for an object that does not match, or that the caller may not read.
-  void set_entry(const std::string& url, const query::Rank* rank, const Value& about);
+  void set_entry(const std::string& url, const query::Rank* rank, const Value& about,
+                 bool is_match = true);
   void publish_window();
   void fail_round();
-  /// Counts the ranking's memory, and fails the round if the session has too much.
-  void count_bytes();
+  /// Counts the ranking's memory, and fails the round if that is too much. `url` has made it grow.
+  void count_bytes(const std::string& url);
+  void note_answer() const;
 
   const QuerySource source_;
   const Value entry_request_;
   Ranking ranking_;
   std::size_t counted_bytes_ = 0;
+  ListBytes ranking_bytes_{space()};
+  const Duration opened_at_ = source_.ports.clock.now();
+  bool has_scanned_ = false;
   /// Those of the window that were read.
   std::unordered_map<std::string, SharedBytes> entries_;
-  /// Objects whose entries have an error. A scan cannot tell that the selected paths are too large.
-  std::unordered_set<std::string> failed_;
+  /// Objects whose entries have an error, and whether they match. A scan cannot tell that the
+  /// selected paths are too large, or that a cached object is damaged.
+  std::unordered_map<std::string, bool> failed_;
   /// Rounds that have failed in a row.
   int retries_ = 0;
 

@@ -3,17 +3,15 @@
 #include <algorithm>
 
 #include "base/glob.hpp"
+#include "encoding/json.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/lists/query_row.hpp"
+#include "room/lists/small_fields.hpp"
 #include "storage/attachment_keys.hpp"
 #include "table/directory.hpp"
 #include "table/tuning.hpp"
 
 namespace syncline::table {
-
-bool is_worth_a_retry(const Error& error) {
-  return may_pass(error) && !stored::is_no_memory(error);
-}
 
 template <typename Step>
 auto QueryScan::then(Step step) {
@@ -26,8 +24,13 @@ auto QueryScan::then(Step step) {
 }
 
 QueryScan::QueryScan(const QuerySource& source, ListRounds& list, Results& results,
-                     std::optional<std::vector<std::string>> urls)
-    : source_(source), list_(list), results_(results), request_(room::row_request(source.query)) {
+                     std::optional<std::vector<std::string>> urls, bool is_first)
+    : source_(source),
+      list_(list),
+      results_(results),
+      request_(room::row_request(*source.query)),
+      may_refuse_(is_first),
+      tenant_(source.ports.tenant_of(urls ? urls->front() : glob_prefix(list.request().glob))) {
   if (urls) {
     for (const std::string& url : *urls) queue_.push_back({source_.lease.rows->row(url), true});
     wait_for_turn();
@@ -40,6 +43,8 @@ QueryScan::QueryScan(const QuerySource& source, ListRounds& list, Results& resul
 }
 
 QueryScan::~QueryScan() {
+  // Closing a query does not take back the time that it has used.
+  if (is_charged_) end_slice();
   while (!claimed_.empty()) release(Row(*claimed_.begin()));
 }
 
@@ -57,18 +62,28 @@ void QueryScan::surveyed(const Result<bus::Entries>& unstored) {
 // ---- slices ----
 
 void QueryScan::wait_for_turn() {
-  turn_.reset();
-  turn_ = source_.turns.take(list_.watch().identity, scope_.bind([this] {
-    slice_ends_ = source_.ports.clock.now() + kScanSlice;
+  turn_ = source_.turns.take(list_.watch().identity, tenant_.get(), !may_refuse_, [this] {
+    slice_began_ = source_.ports.clock.now();
+    slice_ends_ = slice_began_ + kScanSlice;
     slice_reads_ = 0;
     advance();
-  }));
+  });
+}
+
+void QueryScan::end_slice() {
+  if (!turn_) return;
+  const Duration time = source_.ports.clock.now() - slice_began_;
+  time_ += time;
+  if (std::exchange(is_charged_, false)) source_.turns.charge(*tenant_, time);
+  if (next_tenant_) tenant_ = std::exchange(next_tenant_, nullptr);
+  turn_.reset();
 }
 
 void QueryScan::advance() {
   // After a read, only the time in this call counts.
   if (slice_reads_ > 0) slice_ends_ = source_.ports.clock.now() + kScanSlice;
-  while (outcome_.ok() && open_ < kEntryReadsPerList && slice_reads_ < kScanSliceReads) {
+  while (outcome_.ok() && open_ < kEntryReadsPerList && slice_reads_ < kScanSliceReads &&
+         !next_tenant_) {
     if (!queue_.empty())
       examine();
     else if (open_ == 0 && has_candidates())
@@ -77,9 +92,22 @@ void QueryScan::advance() {
       break;
     if (source_.ports.clock.now() >= slice_ends_) break;
   }
+  if (outcome_.ok()) read_batches();
   if (outcome_.ok() && open_ > 0) return;
+  end_slice();
   if (outcome_.ok() && (!queue_.empty() || has_candidates())) return wait_for_turn();
+  log_if_slow();
   results_.scan_ended(Result<void>(outcome_));
+}
+
+void QueryScan::log_if_slow() const {
+  if (time_ < kSlowQuery) return;
+  const std::string query = "a slow query of " + encoding::write_json_short(list_.request().glob) +
+                            (tenant_ ? " in " + tenant_->title() : "");
+  source_.slow_queries.warning(
+      query, query + " took " + std::to_string(time_ / std::chrono::milliseconds(1)) +
+                 " ms: it tested " + std::to_string(tested_) + " objects, of which " +
+                 std::to_string(read_) + " were not cached");
 }
 
 // ---- candidates ----
@@ -87,6 +115,7 @@ void QueryScan::advance() {
 bool QueryScan::has_candidates() const { return after_ && results_.needs_more_after(*after_); }
 
 void QueryScan::take_candidates() {
+  if (verdicts_.size() > kScanPage) verdicts_.clear();
   const std::string& glob = list_.request().glob;
   if (const ReaderIndex& readers = source_.directory.readers(); readers.is_ready())
     return add_candidates(
@@ -117,14 +146,29 @@ void QueryScan::examine() {
   Item item = std::move(queue_.front());
   queue_.pop_front();
   if (queue_.size() > kScanLookahead) queue_[kScanLookahead].row->prefetch();
-  const RowCache::Row& row = *item.row;
+  RowCache::Row& row = *item.row;
   if (!row.has_head) return wait_for(std::move(item));
   if (!row.rights) return item.is_named ? read_room(item.row, nullptr) : void();
   const Verdict& verdict = verdict_on(row);
-  if (!verdict.may_read || use_cells(row, verdict.sight)) return;
-  if (!row.is_busy || item.has_waited) return read_room(item.row, verdict.sight);
-  item.has_waited = true;
-  wait_for(std::move(item));
+  if (!verdict.may_read) return;
+  if (!admit(row)) return queue_.push_front(std::move(item));
+  if (use_cells(row, verdict.sight)) return;
+  if (row.is_busy && !std::exchange(item.has_waited, true)) return wait_for(std::move(item));
+  if (verdict.sight || item.needs_room || !source_.unloaded.is_possible())
+    return read_room(item.row, verdict.sight);
+  ++slice_reads_;
+  claim(item.row);
+  batches_[source_.ports.bus.shard_of(row.url)].push_back(std::move(item.row));
+}
+
+bool QueryScan::admit(const RowCache::Row& row) {
+  if (!tenant_) return true;
+  // After a reload, the hub may have no tenants any more.
+  if (!tenant_->has(row.url) && (next_tenant_ = source_.ports.tenant_of(row.url))) return false;
+  is_charged_ = true;
+  if (std::exchange(may_refuse_, false) && source_.turns.is_out_of_time(*tenant_))
+    outcome_ = tenant_->refuse(stored::Tenant::kScanMs);
+  return outcome_.ok();
 }
 
 const QueryScan::Verdict& QueryScan::verdict_on(const RowCache::Row& row) {
@@ -146,12 +190,57 @@ const QueryScan::Verdict& QueryScan::verdict_on(const RowCache::Row& row) {
   return verdict;
 }
 
-bool QueryScan::use_cells(const RowCache::Row& row, const SightKey& sight) {
+bool QueryScan::use_cells(RowCache::Row& row, const SightKey& sight) {
   cells_.clear();
-  for (const ColumnId column : source_.lease.columns)
-    if (cells_.emplace_back(row.cell(column, sight)) == nullptr) return false;
-  results_.found(row.url, cells_);
+  for (const ColumnId column : source_.lease.columns) cells_.push_back(row.cell(column, sight));
+  if (std::ranges::count(cells_, nullptr) == 0) {
+    results_.found(row.url, cells_);
+    ++tested_;
+  } else {
+    const Value* const fields = row.cell(kFieldsColumn, sight);
+    const bool searches = source_.query->search.has_words();
+    if (fields == nullptr || (searches && cells_.back() == nullptr)) return false;
+    std::optional<Value::Array> cells = room::attributes_in(fields->binary(), *source_.query);
+    if (!cells) return false;
+    if (searches) cells->push_back(*cells_.back());
+    use(row, sight, {.cells = *std::move(cells), .is_shared = true});
+  }
+  ++source_.ports.counters.tested_cached;
   return true;
+}
+
+void QueryScan::use(RowCache::Row& row, const SightKey& sight, room::QueryRow read) {
+  cells_.clear();
+  for (const Value& cell : read.cells) cells_.push_back(&cell);
+  results_.found(row.url, cells_);
+  ++tested_;
+  if (!read.is_shared) return;
+  RowCache& rows = *source_.lease.rows;
+  if (!read.fields.empty()) rows.put(row, kFieldsColumn, sight, std::move(read.fields));
+  for (std::size_t i = 0; i < read.cells.size(); ++i)
+    rows.put(row, source_.lease.columns[i], sight, std::move(read.cells[i]));
+}
+
+void QueryScan::read_batches() {
+  for (auto& [shard, rows] : std::exchange(batches_, {})) {
+    UnloadedBatch batch{.query = source_.query};
+    batch.objects.reserve(rows.size());
+    for (const Row& row : rows) batch.objects.push_back({row->url, row->head_hash});
+    const auto on_read = [this, asked = std::move(rows)](UnloadedBatch& read) {
+      room::Counters& counters = source_.ports.counters;
+      for (std::size_t i = 0; i < asked.size(); ++i) {
+        if (UnloadedBatch::Object& object = read.objects[i]; object.row) {
+          ++read_;
+          ++(object.is_from_stored_row ? counters.tested_stored : counters.tested_read);
+          use(*asked[i], nullptr, *std::move(object.row));
+        } else {
+          queue_.push_front({.row = asked[i], .needs_room = true});
+        }
+        release(asked[i]);
+      }
+    };
+    source_.unloaded.read(shard, std::move(batch), then(on_read));
+  }
 }
 
 void QueryScan::wait_for(Item item) {
@@ -217,17 +306,15 @@ void QueryScan::read_room(const Row& row, const SightKey& sight) {
 }
 
 void QueryScan::room_read(RowCache::Row& row, const SightKey& sight, Result<bus::Body> reply) {
-  Result<room::QueryRow> read = room::QueryRow::from(std::move(reply), source_.query);
+  Result<room::QueryRow> read = room::QueryRow::from(std::move(reply), *source_.query);
   if (read.ok()) {
-    results_.found(row.url, read->cell_pointers());
-    for (std::size_t i = 0; read->is_shared && i < read->cells.size(); ++i)
-      source_.lease.rows->put(row, source_.lease.columns[i], sight, std::move(read->cells[i]));
-    return;
+    ++read_;
+    ++source_.ports.counters.tested_read;
+    if (read->is_shared) row.note_seq(read->seq);
+    return use(row, sight, *std::move(read));
   }
   const Error& error = read.error();
-  if (is_worth_a_retry(error)) return void(outcome_ = error);
-  // No notice says that the hub has the memory again.
-  if (may_pass(error)) list_.watch_clock();
+  if (may_pass(error)) return void(outcome_ = error);
   // Only a room that has let the caller in finds a value too large.
   if (!means_unlisted(error) && (row.rights || error.code() == Code::kTooLarge))
     results_.found_unreadable(row.url);

@@ -1,5 +1,6 @@
 // QueryScan: finds the cells of a query for each object that its caller may read. It takes them
-// from the cache, or else reads the room as the caller, and caches what others may share.
+// from the cache, or else from a batch of unloaded objects, or else reads the room as the caller.
+// It caches what others may share.
 #pragma once
 
 #include <deque>
@@ -12,23 +13,24 @@
 #include <utility>
 #include <vector>
 
+#include "base/log_throttle.hpp"
 #include "table/lists/list_rounds.hpp"
 #include "table/queries/query_cache.hpp"
 #include "table/queries/scan_turns.hpp"
+#include "table/queries/unloaded_reads.hpp"
 
 namespace syncline::table {
 
 class Directory;
-
-/// Whether a failed read should fail the round, instead of listing the object with the error.
-bool is_worth_a_retry(const Error& error);
 
 /// A query, and where its values come from. The references must outlive it.
 struct QuerySource {
   const room::Ports& ports;
   Directory& directory;
   ScanTurns& turns;
-  query::Query query;
+  UnloadedReads& unloaded;
+  log::Throttle& slow_queries;
+  std::shared_ptr<const query::Query> query;
   QueryCache::Lease lease;
 };
 
@@ -50,13 +52,17 @@ class QueryScan {
     ~Results() = default;
   };
 
-  /// Scans `urls`, or without them all objects of `list`. It calls back in later turns. The
+  /// Scans `urls`, or without them all objects of `list`. It calls back in later turns. If it
+  /// `is_first` of its query, it fails instead of waiting for a tenant that is out of time. The
   /// references must outlive it.
   QueryScan(const QuerySource& source, ListRounds& list, Results& results,
-            std::optional<std::vector<std::string>> urls);
+            std::optional<std::vector<std::string>> urls, bool is_first);
   ~QueryScan();
   QueryScan(const QueryScan&) = delete;
   QueryScan& operator=(const QueryScan&) = delete;
+
+  /// An estimate of its memory.
+  std::size_t bytes() const { return queue_.size() * sizeof(Item); }
 
  private:
   using Row = std::shared_ptr<RowCache::Row>;
@@ -66,6 +72,8 @@ class QueryScan {
     bool is_named = false;
     /// It has waited for another scan's read, which was of no use.
     bool has_waited = false;
+    /// A batch has left it out.
+    bool needs_room = false;
   };
   struct Verdict {
     bool may_read = false;
@@ -73,6 +81,7 @@ class QueryScan {
   };
 
   void surveyed(const Result<bus::Entries>& unstored);
+  void end_slice();
   void wait_for_turn();
   /// Works until the slice ends, or until it has to wait.
   void advance();
@@ -83,8 +92,13 @@ class QueryScan {
   /// Handles the first of `queue_`.
   void examine();
   const Verdict& verdict_on(const RowCache::Row& row);
-  /// Returns false unless the row has all cells.
-  bool use_cells(const RowCache::Row& row, const SightKey& sight);
+  /// Returns false if the row is not of the slice's tenant, or if that has no time.
+  bool admit(const RowCache::Row& row);
+  /// Returns false unless the row has all cells, or the small fields for them.
+  bool use_cells(RowCache::Row& row, const SightKey& sight);
+  void use(RowCache::Row& row, const SightKey& sight, room::QueryRow read);
+  void read_batches();
+  void log_if_slow() const;
   void wait_for(Item item);
   void read_heads();
   void read_room(const Row& row, const SightKey& sight);
@@ -108,11 +122,24 @@ class QueryScan {
   std::map<std::pair<std::shared_ptr<stored::Head>, access::Role>, Verdict> verdicts_;
   std::vector<const Value*> cells_;
   std::set<Row> claimed_;
+  /// The rows for the next batches, by the thread that owns their objects.
+  std::map<std::size_t, std::vector<Row>> batches_;
   /// The requests and waits in progress.
   std::size_t open_ = 0;
   Result<void> outcome_;
 
+  bool may_refuse_;
+  /// Of the last object that the caller may read. A slice has those of one tenant.
+  std::shared_ptr<stored::Tenant> tenant_;
+  /// Whether the slice has met such an object, and which tenant comes next.
+  bool is_charged_ = false;
+  std::shared_ptr<stored::Tenant> next_tenant_;
   Handle turn_;
+  Duration slice_began_{};
+  // For the log.
+  Duration time_{};
+  std::size_t tested_ = 0;
+  std::size_t read_ = 0;
   Duration slice_ends_{};
   std::size_t slice_reads_ = 0;
   CallbackScope scope_;

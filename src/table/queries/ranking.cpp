@@ -24,8 +24,8 @@ void Ranking::resize(std::size_t limit, std::size_t spare) {
   spare_max_ = spare;
 }
 
-void Ranking::add(const query::Rank& rank) {
-  if (counts_) counted_.push_back(fnv1a_64(rank.url));
+void Ranking::add(const query::Rank& rank, bool is_match) {
+  if (counts_ && is_match) counted_.push_back(fnv1a_64(rank.url));
   if (bound_ && !order_(rank, *bound_)) return;
   added_.push_back(rank);
   bytes_ += rank_bytes(rank);
@@ -55,12 +55,13 @@ void Ranking::remove(const std::string& url) {
   ranks.erase(ranks.find(rank));
 }
 
-void Ranking::replace(const query::Rank& rank) {
+void Ranking::replace(const query::Rank& rank, bool is_match) {
   const auto known = by_url_.find(rank.url);
-  if (known != by_url_.end() && !order_(rank, *known->second) && !order_(*known->second, rank))
+  if (known != by_url_.end() && !rank.has_failed && !order_(rank, *known->second) &&
+      !order_(*known->second, rank))
     return;
   remove(rank.url);
-  add(rank);
+  add(rank, is_match);
 }
 
 void Ranking::clear() {

@@ -27,11 +27,12 @@ class Ranking {
 
   /// `spare` is how many matches it keeps behind the window; at least 1.
   void resize(std::size_t limit, std::size_t spare);
-  /// Adds a match. Of several ranks for one URL, any counts.
-  void add(const query::Rank& rank);
+  /// Adds a match, or else an object that could not be tested. Of several ranks for one URL, any
+  /// counts.
+  void add(const query::Rank& rank, bool is_match = true);
   void remove(const std::string& url);
   /// Gives a match its current rank. It is cheap if that has not changed.
-  void replace(const query::Rank& rank);
+  void replace(const query::Rank& rank, bool is_match = true);
   void clear();
   /// Whether only a URL up to `url` could still enter. REQUIRES: the order is empty.
   bool is_full_before(const std::string& url) const {

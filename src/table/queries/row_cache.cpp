@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "stored/read_head.hpp"
+#include "table/queries/unloaded_reads.hpp"
 
 namespace syncline::table {
 namespace {
@@ -55,19 +56,28 @@ const Value* RowCache::Row::cell(ColumnId column, const SightKey& sight) const {
   return is_there ? &at->value : nullptr;
 }
 
+RowCache::~RowCache() {
+  for (const auto& [url, row] : rows_) release(*row);
+  for (const auto& [encoded, rights] : rights_)
+    space_.give_back(*rights.account, rights_bytes(encoded));
+}
+
 std::shared_ptr<RowCache::Row> RowCache::row(std::string_view url) {
   if (next_ != rows_.end() && next_->first == url) return (next_++)->second;
   next_ = rows_.lower_bound(url);
   if (next_ != rows_.end() && next_->first == url) return (next_++)->second;
   auto added = std::make_shared<Row>(std::string(url));
-  if (const std::uint64_t bytes = sizeof(Row) + url.size() + 5 * kNodeBytes; space_.take(bytes)) {
+  const std::uint64_t bytes = sizeof(Row) + url.size() + 5 * kNodeBytes;
+  if (auto account = space_.account_of(url); space_.try_take(*account, bytes)) {
     added->bytes_ = bytes;
+    added->account_ = std::move(account);
     rows_.emplace_hint(next_, added->url, added);
   }
   return added;
 }
 
 void RowCache::set_rights(Row& row, ByteView stored) {
+  row.head_hash = hash_of_head(stored);
   Result<stored::Head> head = stored::read_head(row.url, stored);
   if (!head.ok() || head->deleted_ms) return;
   stored::Head rights;
@@ -78,13 +88,13 @@ void RowCache::set_rights(Row& row, ByteView stored) {
   rights.schema = stored::schema_name(head->schema);
   std::string encoded(text_of(rights.encode()));
   if (const auto known = rights_.find(encoded); known != rights_.end()) {
-    row.rights = known->second;
+    row.rights = known->second.head;
     return;
   }
   row.rights = std::make_shared<stored::Head>(std::move(rights));
   if (row.bytes_ == 0) return;
-  if (space_.take(rights_bytes(encoded)))
-    rights_.emplace(std::move(encoded), row.rights);
+  if (space_.try_take(*row.account_, rights_bytes(encoded)))
+    rights_.emplace(std::move(encoded), Rights{row.rights, row.account_});
   else
     drop(row.url);
 }
@@ -92,14 +102,14 @@ void RowCache::set_rights(Row& row, ByteView stored) {
 void RowCache::put(Row& row, ColumnId column, const SightKey& sight, Value value) {
   if (row.bytes_ == 0 || row.cell(column, sight) != nullptr) return;
   const std::uint64_t bytes = cell_bytes(sight, value);
-  if (!space_.take(bytes)) return;
+  if (!space_.try_take(*row.account_, bytes)) return;
   row.bytes_ += bytes;
   row.cells_.insert(row.place_of(column, sight), {column, sight, std::move(value)});
 }
 
 void RowCache::release(Row& row) {
   row.cells_ = std::vector<Row::Cell>();
-  space_.give_back(std::exchange(row.bytes_, 0));
+  space_.give_back(*std::exchange(row.account_, nullptr), std::exchange(row.bytes_, 0));
 }
 
 void RowCache::drop(const std::string& url) {
@@ -107,11 +117,13 @@ void RowCache::drop(const std::string& url) {
   next_ = rows_.end();
 }
 
-void RowCache::clear() {
-  for (const auto& [url, row] : std::exchange(rows_, {})) release(*row);
+void RowCache::drop_if(std::string_view prefix, FunctionRef<bool(const Row&)> is_dropped) {
+  const std::size_t before = rows_.size();
+  for (auto at = rows_.lower_bound(prefix); at != rows_.end() && at->first.starts_with(prefix);)
+    if (const auto row = at++; is_dropped(*row->second)) release(*rows_.extract(row).mapped());
+  if (rows_.size() == before) return;
   next_ = rows_.end();
-  for (const auto& [encoded, rights] : std::exchange(rights_, {}))
-    space_.give_back(rights_bytes(encoded));
+  sweep();
 }
 
 void RowCache::erase_column(ColumnId column) {
@@ -124,14 +136,14 @@ void RowCache::erase_column(ColumnId column) {
     row->cells_.erase(first, end);
     row->cells_.shrink_to_fit();
     row->bytes_ -= bytes;
-    space_.give_back(bytes);
+    space_.give_back(*row->account_, bytes);
   }
 }
 
 void RowCache::sweep() {
   std::erase_if(rights_, [this](const auto& known) {
-    if (known.second.use_count() > 1) return false;
-    space_.give_back(rights_bytes(known.first));
+    if (known.second.head.use_count() > 1) return false;
+    space_.give_back(*known.second.account, rights_bytes(known.first));
     return true;
   });
 }

@@ -13,12 +13,15 @@
 #include <vector>
 
 #include "base/compiler.hpp"
+#include "base/function_ref.hpp"
 #include "stored/head.hpp"
-#include "table/queries/cache_space.hpp"
+#include "table/lists/list_space.hpp"
 
 namespace syncline::table {
 
 using ColumnId = std::uint64_t;
+/// The column of the small fields (room/lists/small_fields.hpp), which lasts as long as the rows.
+inline constexpr ColumnId kFieldsColumn = 0;
 /// A Sight::key(); null if rules hide nothing.
 using SightKey = std::shared_ptr<const Bytes>;
 
@@ -36,11 +39,18 @@ class RowCache {
       for (std::size_t i = 0; i < std::min<std::size_t>(cells_.size(), 4); ++i)
         SYNCLINE_PREFETCH(&cells_[i]);
     }
+    /// Call it before adding the cells of a room whose last update was `last`.
+    void note_seq(std::uint64_t last) { seq = cells_.empty() ? last : std::min(seq, last); }
+    /// REQUIRES: the cache has the row.
+    const stored::Tenant* tenant() const { return account_->tenant.get(); }
 
     const std::string url;
     /// Only the fields that decide rights, shared by all rows with the same. Null until
     /// `has_head`, and if the storage has no readable head of a live object.
     std::shared_ptr<stored::Head> rights;
+    std::size_t head_hash = 0;
+    /// The last update that all its cells include; 0 if that is unknown.
+    std::uint64_t seq = 0;
     bool has_head = false;
     /// A scan is reading its head or its room, and posts `waiting` afterwards.
     bool is_busy = false;
@@ -59,11 +69,12 @@ class RowCache {
     std::vector<Cell> cells_;
     /// 0 unless the cache has the row.
     std::uint64_t bytes_ = 0;
+    std::shared_ptr<ListSpace::Account> account_;
   };
 
   /// `space` must outlive it. `topic` brings the notices for the glob.
-  RowCache(CacheSpace& space, Handle topic) : space_(space), topic_(std::move(topic)) {}
-  ~RowCache() { clear(); }
+  RowCache(ListSpace& space, Handle topic) : space_(space), topic_(std::move(topic)) {}
+  ~RowCache();
   RowCache(const RowCache&) = delete;
   RowCache& operator=(const RowCache&) = delete;
 
@@ -76,21 +87,28 @@ class RowCache {
   void put(Row& row, ColumnId column, const SightKey& sight, Value value);
 
   void drop(const std::string& url);
-  void clear();
+  /// Examines the rows whose URLs begin with `prefix`.
+  void drop_if(std::string_view prefix, FunctionRef<bool(const Row&)> is_dropped);
   void erase_column(ColumnId column);
   /// Forgets the rights that no row has any more.
   void sweep();
 
  private:
+  struct Rights {
+    std::shared_ptr<stored::Head> head;
+    /// That of the first row with them.
+    std::shared_ptr<ListSpace::Account> account;
+  };
+
   void release(Row& row);
 
-  CacheSpace& space_;
+  ListSpace& space_;
   /// The keys are the rows' own URLs.
   std::map<std::string_view, std::shared_ptr<Row>> rows_;
   /// Behind the row that was taken last. Scans go in the order of the URLs, so it saves a search.
   decltype(rows_)::iterator next_ = rows_.end();
   /// By their encoding.
-  std::unordered_map<std::string, std::shared_ptr<stored::Head>> rights_;
+  std::unordered_map<std::string, Rights> rights_;
   const Handle topic_;
 };
 

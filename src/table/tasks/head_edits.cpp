@@ -55,6 +55,10 @@ class SubdocumentCreation final : public HeadEdit {
     head.record_event(ports().recorder, stored::EventKind::kCreated, naming_.by.identity);
     storage::Record record = head_record(head, 0);
     record.author = naming_.by.identity;
+    if (const auto tenant = ports().tenant_of(url())) {
+      tenant->add(stored::Tenant::kObjects, 1);
+      tenant->add(stored::Tenant::kTotalBytes, static_cast<std::int64_t>(record.bytes.size()));
+    }
     return append({std::move(record)}, [this] { return finish(); });
   }
 

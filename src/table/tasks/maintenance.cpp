@@ -53,6 +53,7 @@ void Maintenance::receive(const bus::Message& message) {
   if (op == kRestoreBegin || op == kRestoreCommit)
     return enqueue(message, object_restore(context, message));
   if (op == kRestoreTombstone) return enqueue(message, tombstone_restore(context, message));
+  if (op == kPurge) return enqueue(message, tombstone_purge(context, message));
   if (op == kRestorePut) return enqueue(message, attachment_restore(context, message));
   ports_.bus.refuse(message, {Code::kMalformed,
                               "unknown maintenance operation " + encoding::write_json_short(op)});

@@ -148,6 +148,7 @@ std::shared_ptr<Task> identity_erasure(const TaskContext& context, const bus::Me
 std::shared_ptr<Task> object_restore(const TaskContext& context, const bus::Message& message);
 std::shared_ptr<Task> attachment_restore(const TaskContext& context, const bus::Message& message);
 std::shared_ptr<Task> tombstone_restore(const TaskContext& context, const bus::Message& message);
+std::shared_ptr<Task> tombstone_purge(const TaskContext& context, const bus::Message& message);
 
 // ---- the tasks that a table starts with the lock
 

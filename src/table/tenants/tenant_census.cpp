@@ -13,6 +13,27 @@ namespace syncline::table {
 
 using stored::Tenant;
 
+namespace {
+
+std::string full_line(const Tenant& tenant, const TenantUsage& usage) {
+  const Tenant::Limit limit = tenant.is_full() ? Tenant::kTotalBytes : Tenant::kObjects;
+  std::string line = tenant.title() + " is full: it has " + std::to_string(tenant.used(limit)) +
+                     " of " + std::to_string(tenant.limit(limit)) +
+                     (tenant.is_full() ? " bytes" : " objects");
+  if (tenant.is_full() && usage.deleted_bytes > 0)
+    line += "; `syncline purge` frees the " + std::to_string(usage.deleted_bytes) +
+            " of deleted objects";
+  if (tenant.is_outside())
+    line += "; give it limits of its own with the override \"" + tenant.name() + '"';
+  return line;
+}
+
+bool is_listed(const std::string& name, const TenantUsage& usage) {
+  return usage.objects > 0 && name != stored::TenantSettings::kOutside;
+}
+
+}  // namespace
+
 // ---- counting ----
 
 void TenantCensus::restart() {
@@ -30,19 +51,38 @@ void TenantCensus::start_count() {
   answering_ = std::exchange(waiting_, {});
   started_at_ = ports_.clock.now();
   marks_.clear();
-  for (const std::shared_ptr<Tenant>& tenant : ports_.tenants->all())
+  for (const std::shared_ptr<Tenant>& tenant : ports_.tenants->all()) {
+    tenant->begin_count();
     marks_[tenant] = {tenant->balance(Tenant::kTotalBytes), tenant->balance(Tenant::kObjects)};
+  }
   count_ = std::make_unique<TenantCount>(ports_.storage, settings_,
                                          std::bind_front(&TenantCensus::finish_count, this));
+}
+
+void TenantCensus::wait_for_count() {
+  next_count_ = ports_.executor.after(kFreedPoll, [this] {
+    const Duration pause = ports_.clock.now() - ended_at_;
+    const bool is_due =
+        pause >= std::clamp(kTenantPauseFactor * took_, kTenantPauseMin, kTenantPauseMax) ||
+        (pause >= std::max(kFreedPauseFactor * took_, kTenantPauseMin) && needs_early_count());
+    is_due ? start_count() : wait_for_count();
+  });
+}
+
+bool TenantCensus::needs_early_count() const {
+  const bool is_in_cluster = ports_.bus.gateway() != nullptr;
+  return std::ranges::any_of(ports_.tenants->all(), [=](const std::shared_ptr<Tenant>& tenant) {
+    // Another hub may have freed the space.
+    return tenant->has_freed() ? tenant->has_lacked_space() || tenant->limit_on_creation()
+                               : tenant->has_lacked_space() && is_in_cluster;
+  });
 }
 
 void TenantCensus::finish_count(Result<TenantUsages> usages) {
   count_.reset();
   ended_at_ = ports_.clock.now();
   took_ = usages.ok() ? ended_at_ - started_at_ : Duration();
-  next_count_ = ports_.executor.after(
-      std::clamp(kTenantPauseFactor * took_, kTenantPauseMin, kTenantPauseMax),
-      [this] { start_count(); });
+  wait_for_count();
   Result<void> outcome;
   if (usages.ok()) {
     usages_ = *std::move(usages);
@@ -68,14 +108,14 @@ void TenantCensus::correct_estimates() {
     // What rooms have added during the count stays.
     tenant->add(Tenant::kTotalBytes, static_cast<std::int64_t>(usage.total_bytes()) - mark.bytes);
     tenant->add(Tenant::kObjects, static_cast<std::int64_t>(usage.objects) - mark.objects);
-    const bool is_full = usage.objects > 0 && tenant->is_full();
+    // The objects outside the pattern had no limits in 0.7.
+    const bool has_too_many =
+        tenant->is_outside() && tenant->used(Tenant::kObjects) >= tenant->limit(Tenant::kObjects);
+    const bool is_full = usage.total_bytes() > 0 && (tenant->is_full() || has_too_many);
     if (is_full) full.insert(tenant->name());
     if (is_full == full_.contains(tenant->name())) continue;
-    is_full
-        ? log::warning("tenants", "the tenant " + tenant->name() + " is full: it has " +
-                                      std::to_string(tenant->used(Tenant::kTotalBytes)) + " of " +
-                                      std::to_string(tenant->limit(Tenant::kTotalBytes)) + " bytes")
-        : log::info("tenants", "the tenant " + tenant->name() + " has space again");
+    is_full ? log::warning("tenants", full_line(*tenant, usage))
+            : log::info("tenants", tenant->title() + " has space again");
   }
   full_ = std::move(full);
   collect_refusals();
@@ -89,7 +129,7 @@ void TenantCensus::collect_refusals() {
       if (taken[i] == 0) continue;
       refusals_[i] += taken[i];
       const std::string line = "the limit " + std::string(Tenant::kLimitNames[i]) +
-                               " has stopped a request of the tenant " + tenant->name();
+                               " has stopped a request of " + tenant->title();
       log_.warning(line, line);
     }
   }
@@ -98,7 +138,13 @@ void TenantCensus::collect_refusals() {
 std::optional<TenantTotals> TenantCensus::totals() {
   if (!has_tenants()) return std::nullopt;
   collect_refusals();
-  return TenantTotals{usages_.size(), full_.size(), refusals_};
+  TenantTotals totals{.refusals = refusals_};
+  for (const auto& [name, usage] : usages_) {
+    if (!is_listed(name, usage)) continue;
+    ++totals.tenants;
+    if (full_.contains(name)) ++totals.full;
+  }
+  return totals;
 }
 
 // ---- operators ----
@@ -107,7 +153,8 @@ bool TenantCensus::is_current() const {
   std::uint64_t objects = 0;
   for (const auto& [name, usage] : usages_) objects += usage.objects;
   return objects >= kLargeTenantCount &&
-         ports_.clock.now() < ended_at_ + kTenantReuseFactor * took_;
+         ports_.clock.now() < ended_at_ + kTenantReuseFactor * took_ &&
+         std::ranges::none_of(ports_.tenants->all(), &Tenant::has_freed);
 }
 
 void TenantCensus::receive(const bus::Message& message) {
@@ -123,29 +170,39 @@ void TenantCensus::receive(const bus::Message& message) {
 
 Result<Value> TenantCensus::answer_to(const bus::Message& message) const {
   const bool lists = bus::is_maintenance(message.body, bus::maintenance_op::kTenants);
+  const std::string outside(stored::TenantSettings::kOutside);
   if (lists && argument(message, "name").is_null()) {
     Value::Array rows;
-    for (const auto& [name, usage] : usages_) rows.push_back(row_of(name, usage));
-    return Value::object({{"tenants", std::move(rows)}});
+    for (const auto& [name, usage] : usages_)
+      if (is_listed(name, usage)) rows.push_back(row_of(name));
+    return Value::object({{"tenants", std::move(rows)}, {"outside", row_of(outside)}});
   }
   SYNCLINE_TRY_ASSIGN(name, settings_->canonical_name(text_argument(message, "name")));
+  if (name == outside)
+    return lists ? Result<Value>(row_of(name))
+                 : Error(Code::kMalformed,
+                         "the objects outside the pattern are no tenant: delete them one by one");
   if (!lists) return Value::object({{"name", name}, {"glob", settings_->prefix_of(name) + "**"}});
   const auto found = usages_.find(name);
-  if (found == usages_.end())
+  if (found == usages_.end() || !is_listed(name, found->second))
     return Error(Code::kNotFound, "the tenant " + name + " has no stored object");
-  return row_of(name, found->second);
+  return row_of(name);
 }
 
-Value TenantCensus::row_of(const std::string& name, const TenantUsage& usage) const {
+Value TenantCensus::row_of(const std::string& name) const {
+  const auto found = usages_.find(name);
+  const TenantUsage usage = found != usages_.end() ? found->second : TenantUsage();
   const std::shared_ptr<Tenant> tenant = ports_.tenants->of(settings_->prefix_of(name));
   return Value::object({{"name", name},
                         {"objects", usage.objects},
                         {"stored_bytes", usage.stored_bytes},
                         {"history_bytes", usage.history_bytes},
                         {"file_bytes", usage.file_bytes},
+                        {"deleted_bytes", usage.deleted_bytes},
                         {"total_bytes", usage.total_bytes()},
                         {"unmeasured", usage.unmeasured},
                         {"memory_bytes", tenant ? tenant->used(Tenant::kMemoryBytes) : 0},
+                        {"list_bytes", tenant ? tenant->list_bytes() : 0},
                         {"limits", settings_->limits_of(name).to_value()}});
 }
 

@@ -47,13 +47,17 @@ class TenantCensus {
 
   bool has_tenants() const { return settings_ && !settings_->prefix.empty(); }
   void start_count();
+  /// Starts the next count when it is due.
+  void wait_for_count();
+  /// Whether a limit may stop a tenant only because its estimate is too high.
+  bool needs_early_count() const;
   void finish_count(Result<TenantUsages> usages);
   void correct_estimates();
   void collect_refusals();
   /// Whether the last count is as current as counting again would be worth.
   bool is_current() const;
   Result<Value> answer_to(const bus::Message& message) const;
-  Value row_of(const std::string& name, const TenantUsage& usage) const;
+  Value row_of(const std::string& name) const;
   void reply(const bus::Message& message, Result<Value> answer) const;
 
   const room::Ports ports_;

@@ -8,6 +8,7 @@
 #include "stored/files/file_store.hpp"
 #include "stored/history/archive.hpp"
 #include "stored/read_head.hpp"
+#include "stored/tenants/tenant.hpp"
 
 namespace syncline::table {
 
@@ -18,7 +19,7 @@ TenantCount::TenantCount(storage::Storage& storage,
       done_(std::move(done)),
       passes_{{std::string(storage::kFileRecordPrefix) + "**", &TenantCount::add_file},
               {std::string(storage::kHistoryPrefix) + "**", &TenantCount::add_history_part},
-              {settings_->prefix + "**", &TenantCount::add_object}} {
+              {{}, &TenantCount::add_object}} {
   read_page({});
 }
 
@@ -26,7 +27,10 @@ void TenantCount::read_page(const std::string& after) {
   const auto on_page = [this](const Result<std::vector<storage::ListEntry>>& page) {
     if (!page.ok()) return std::exchange(done_, nullptr)(page.error());
     for (const storage::ListEntry& entry : *page) (this->*passes_.back().add)(entry);
-    if (page->size() == room::kListEntries) return read_page(page->back().object);
+    // The attachments come behind all objects.
+    if (page->size() == room::kListEntries &&
+        !(passes_.back().glob.empty() && storage::is_attachment_key(page->back().object)))
+      return read_page(page->back().object);
     passes_.pop_back();
     passes_.empty() ? std::exchange(done_, nullptr)(std::move(usages_)) : read_page({});
   };
@@ -34,14 +38,20 @@ void TenantCount::read_page(const std::string& after) {
 }
 
 void TenantCount::add_object(const storage::ListEntry& entry) {
+  if (storage::is_attachment_key(entry.object)) return;
   const std::string_view name = settings_->name_in(entry.object);
-  if (name.empty()) return;
   // A damaged object still takes its space.
   const Result<stored::Head> head = stored::read_head(entry.object, entry.head);
-  if (head.ok() && head->deleted_ms) return;
   auto found = usages_.find(name);
   if (found == usages_.end()) found = usages_.emplace(name, TenantUsage()).first;
   TenantUsage& usage = found->second;
+  if (head.ok() && head->deleted_ms) {
+    usage.deleted_bytes += entry.head.size() + stored::Tenant::kKeyBytes;
+    const std::string incarnation = head->origin().incarnation;
+    if (head->history) erased_archives_.emplace(stored::history_prefix(incarnation), &usage);
+    if (head->has_files) erased_files_.insert(incarnation);
+    return;
+  }
   ++usage.objects;
   if (!entry.sizes) ++usage.unmeasured;
   const storage::Sizes sizes = entry.sizes.value_or(storage::Sizes());
@@ -54,6 +64,9 @@ void TenantCount::add_object(const storage::ListEntry& entry) {
 void TenantCount::add_history_part(const storage::ListEntry& entry) {
   const std::string& key = entry.object;
   const std::size_t slot_at = key.rfind('/') + 1;
+  if (const auto erased = erased_archives_.find(key.substr(0, slot_at));
+      erased != erased_archives_.end())
+    erased->second->deleted_bytes += stored::Tenant::kKeyBytes;
   const auto archive = archives_.find(key.substr(0, slot_at));
   if (archive == archives_.end() || entry.head.empty()) return;
   if (std::exchange(archive_, archive->first) != archive->first) part_sizes_.clear();
@@ -73,8 +86,12 @@ void TenantCount::add_history_part(const storage::ListEntry& entry) {
 void TenantCount::add_file(const storage::ListEntry& entry) {
   const auto record = stored::FileRecord::decode(entry.head);
   if (!record.ok() || !*record || !(*record)->complete) return;
-  if (const auto found = usages_.find(settings_->name_in((*record)->url)); found != usages_.end())
-    found->second.file_bytes += (*record)->size;
+  const auto found = usages_.find(settings_->name_in((*record)->url));
+  if (found == usages_.end() ||
+      erased_files_.contains(stored::FileKey::parse(entry.object).incarnation))
+    return;
+  found->second.file_bytes += (*record)->size;
+  found->second.stored_bytes += stored::Tenant::kFileBytes;
 }
 
 }  // namespace syncline::table

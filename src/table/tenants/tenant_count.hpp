@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "base/callback_scope.hpp"
@@ -21,13 +22,16 @@ struct TenantUsage {
   std::uint64_t stored_bytes = 0;
   std::uint64_t history_bytes = 0;
   std::uint64_t file_bytes = 0;
+  std::uint64_t deleted_bytes = 0;
   /// The objects whose size the storage does not know.
   std::uint64_t unmeasured = 0;
 
-  std::uint64_t total_bytes() const { return stored_bytes + history_bytes + file_bytes; }
+  std::uint64_t total_bytes() const {
+    return stored_bytes + history_bytes + file_bytes + deleted_bytes;
+  }
 };
 
-/// By name. It has only tenants with an object.
+/// By name. It has only tenants with an object, which may be deleted.
 using TenantUsages = std::map<std::string, TenantUsage, std::less<>>;
 
 /// One count, which ends when it is destroyed. Identity. Thread: the storage's executor.
@@ -59,6 +63,10 @@ class TenantCount {
   TenantUsages usages_;
   /// Where the archive of each object with a history counts, by the start of its keys.
   std::unordered_map<std::string, TenantUsage*> archives_;
+  /// The same for deleted objects, whose erased parts keep their keys.
+  std::unordered_map<std::string, TenantUsage*> erased_archives_;
+  /// The incarnations of the deleted objects whose files may still be being erased.
+  std::unordered_set<std::string> erased_files_;
   /// The start of the keys that are being read, and the sizes that their index has.
   std::string archive_;
   std::map<stored::HistorySlot, std::uint64_t> part_sizes_;

@@ -3,7 +3,7 @@ import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { ALL_WRITE, allow, DELAYED, deny } from "./cell.mjs";
 import { DISK_COLUMNS } from "./disk_columns.mjs";
 import { identity as identityOf, LIMITS, token } from "./hub.mjs";
-import { FULL_TENANT } from "./tenant_column.mjs";
+import { FULL_TENANT, SHORT_MEMORY } from "./tenant_column.mjs";
 
 const needs = (row, ...any) => any.some((need) => row.needs.includes(need));
 /** Whether the row needs some right to the cell's object. */
@@ -93,5 +93,6 @@ export const COLUMNS = [
   rate("updates", (cell) => writeElsewhere(cell, Array(LIMITS.updates).keys())),
   rate("bytes", (cell) => writeElsewhere(cell, ["x".repeat(LIMITS.bytes * 1.5)])),
   FULL_TENANT,
+  SHORT_MEMORY,
   ...DISK_COLUMNS,
 ];

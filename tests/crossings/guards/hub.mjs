@@ -21,8 +21,8 @@ export function token(name, role = "writer", object = "**", groups = [], more = 
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }
 
-/** `options` are those of startHub. The result also has `receiver` and `close()`. */
-export async function startGuardedHub(options = {}) {
+/** `options` are those of startHub, and `limits` add to the tenants'. The result also has `receiver` and `close()`. */
+export async function startGuardedHub(options = {}, limits = {}) {
   let closeReceiver;
   const receiver = await startReceiver({ after: (close) => (closeReceiver = close) });
   const rate = (name) => ({ limit: LIMITS[name], seconds: 86_400 });
@@ -30,7 +30,7 @@ export async function startGuardedHub(options = {}) {
     history: ["**"],
     webhooks: [{ ...receiver.config, events: ["object.changed", "object.deleted"], debounce_ms: 0 }],
     quotas: { connections: LIMITS.connections, creates: rate("creates"), updates: rate("updates"), bytes: rate("bytes"), exempt: ["ann", "carl"].map(identity) },
-    tenants: { pattern: "*/**", limits: { total_bytes: TENANT_BYTES } },
+    tenants: { pattern: "*/**", limits: { total_bytes: TENANT_BYTES, ...limits } },
     access: { version: 2, rules: [{ effect: "deny", actions: "write", who: identity("intern-*"), path: "/items/*" }] },
   });
   const hub = await startHub({ ...options, more: ["--threads", "1", "--auth", writeKey(), "--config", config, ...(options.more ?? [])] });

@@ -152,6 +152,7 @@ export const SYNC_ROWS = {
   ...withOp("maintain", "tenants", is.LIST_ALL),
   ...withOp("maintain", "begin_tenant_deletion", is.LIST_ALL, { name: "acme" }),
   ...withOp("maintain", "delete", { needs: ["operator"] }),
+  ...withOp("maintain", "purge", { needs: ["operator"] }),
   ...withOp("maintain", "erase_identity", is.REWRITE, { identity: identity("ann") }),
   ...restore("restore_begin", { needs: ["operator"] }),
   ...restore("restore_put", is.REWRITE),

@@ -1,9 +1,10 @@
-// The column of a tenant that has reached its limit of bytes.
+// The columns of a tenant that has reached its limit of bytes, or of memory.
+import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { until } from "../../support/until.mjs";
 import { DELAYED } from "./cell.mjs";
-import { TENANT_BYTES, token } from "./hub.mjs";
+import { startGuardedHub, TENANT_BYTES, token } from "./hub.mjs";
 import { User } from "./user.mjs";
 
 function errorInFullTenant(row) {
@@ -30,4 +31,25 @@ export const FULL_TENANT = {
     await until(async () => (await operator.http("GET", `/api/v1/tenants/${tenant}`)).total_bytes < TENANT_BYTES, "space");
   },
   expect: errorInFullTenant,
+};
+
+export const SHORT_MEMORY = {
+  name: "short memory",
+  rows: /^(list|watch_list|watch_query|POST \/api\/v1\/query|GET \/api\/v1\/objects)$/,
+  hub: () => startGuardedHub({}, { memory_bytes: 150_000 }),
+  inTenant: true,
+  // Ann keeps the object loaded, and her lists take the rest.
+  async prepare(cell) {
+    await cell.subscribe(cell.ann);
+    cell.lists = 0;
+    await assert.rejects(async () => {
+      while (cell.lists < 100) await cell.ann.call("watch_list", { list: ++cell.lists, glob: cell.url, after: "", limit: 10, only: [] });
+    }, { reason: "memory" });
+  },
+  async lift({ ann, lists, url }) {
+    for (let list = 1; list <= lists; list++) (await ann.session()).send("unwatch_list", { list });
+    await ann.call("watch_list", { list: lists + 1, glob: url, after: "", limit: 10, only: [] });
+  },
+  // A page of URLs is not kept in memory.
+  expect: (row) => /watch|query/.test(row.name) && "503 memory",
 };

@@ -90,11 +90,11 @@ test("versions follow edits of any path", async () => {
   list.close();
 });
 
-test("an oversized object is listed last, with its error", async () => {
+test("an oversized object is listed last with its error, and counts only if it matches", async () => {
   const large = "x".repeat(20_000);
   const [glob, a] = await folderOf({ a: { n: 1, title: large }, b: { n: large }, c: { n: 3 }, d: { n: 2 }, e: { n: 0, title: large } });
   const list = await bob.watchList(glob, { only: ["/title"], where: { not: { "/n": 0 } }, order: ["/n"], limit: 2, count: true });
-  assert.deepEqual([names(list), list.total], ["d,c", 4]);
+  assert.deepEqual([names(list), list.total], ["d,c", 3]);
   await list.setLimit(5);
   assert.deepEqual([names(list), list.entries.map(({ error }) => error?.code)], ["d,c,a,b", [undefined, undefined, 413, 413]]);
   assert.equal(list.entries[3].about.owner, id("alice"));

@@ -7,10 +7,12 @@ import { until } from "../../support/until.mjs";
 import { startBrowser } from "../support/inspector_support.mjs";
 import { noise, Site, tokenOf } from "../cli/operators/site.mjs";
 import { run } from "../support/support.mjs";
+import { testFairness } from "./tenants/fairness.mjs";
 import { at, manyRules, openWithTenants, reload, testTenants } from "./tenants/suite.mjs";
 import { writeConfig } from "../support/webhook_receiver.mjs";
 
 testTenants(Site);
+testFairness(Site);
 
 test("a wrong section names its place and cause", async () => {
   const pattern = "orgs/*/**";
@@ -25,6 +27,8 @@ test("a wrong section names its place and cause", async () => {
     [{ pattern, overrides: [] }, /tenants\.overrides/],
     [{ pattern, overrides: { acme: { written_bytes: 5 } } }, /tenants\.overrides\.acme\.written_bytes/],
     ...["", "a/b", "ac*"].map((name) => [{ pattern, overrides: { [name]: {} } }, /tenants\.overrides: invalid tenant name/]),
+    ...[" orgs/*/**", "orgs /*/**", "orgs/*/** "].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*stray space/]),
+    ...["acme ", "\tacme", "acme\u00a0"].map((name) => [{ pattern, overrides: { [name]: {} } }, /stray space/]),
     [{ pattern, overrides: { "café": {}, "caf%C3%A9": {} } }, /two keys name the tenant/],
   ];
   for (const [tenants, why] of sections) {

@@ -2,7 +2,7 @@
 find_package(OpenSSL REQUIRED)
 find_package(SQLite3 REQUIRED)
 syncline_test(unit_adapters LABEL unit
-  SOURCES faulty_vfs.cpp sqlite_checkpoint_test.cpp sqlite_damage_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp commit_pacer_test.cpp os_test.cpp
+  SOURCES faulty_vfs.cpp sqlite_checkpoint_test.cpp sqlite_damage_test.cpp sqlite_rows_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp commit_pacer_test.cpp os_test.cpp
           asio_executor_test.cpp asio_network_test.cpp worker_pool_test.cpp asio_fan_out_test.cpp dispatch_test.cpp
           jwks_cache_test.cpp tls_test.cpp tokens_test.cpp ../storage/storage_suite.hpp
   LINK syncline::adapters_asio syncline::adapters_openssl syncline::adapters_sqlite OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3)

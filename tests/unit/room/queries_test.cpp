@@ -1,6 +1,7 @@
 // What queries load, cache and forget, and the order of notices that makes that safe.
 #include <set>
 
+#include "base/log.hpp"
 #include "room/lists/list_entry.hpp"
 #include "support.hpp"
 #include "support/seeds.hpp"
@@ -16,8 +17,14 @@ class Queries : public RoomTest, private bus::Interceptor {
   Queries() { bus_.set_interceptor(this); }
   ~Queries() override { bus_.set_interceptor(nullptr); }
 
+  /// Those from `kOthers` on are in the folder "notes".
   static std::string issue(int number) {
-    return "comm://example.org/issues/" + std::to_string(1000 + number);
+    return (number < kOthers ? "comm://example.org/issues/" : "comm://example.org/notes/") +
+           std::to_string(1000 + number);
+  }
+  /// Makes each folder a tenant.
+  void limit_tenants(const stored::TenantLimits& limits) {
+    tenants_.configure({.prefix = "comm://example.org/", .limits = limits});
   }
 
   /// Each has its number as `n`, and none is loaded afterwards.
@@ -37,6 +44,7 @@ class Queries : public RoomTest, private bus::Interceptor {
     restart();
     Ports limited = ports();
     limited.memory = &budget_;
+    limited.tenants = &tenants_;
     lists_.emplace(limited, *directory_);
   }
   void set(int number, const char* pointer, const Value& value) {
@@ -61,6 +69,10 @@ class Queries : public RoomTest, private bus::Interceptor {
   }
 
   static constexpr const char* kHighest = R"({"order": ["-/n"], "count": true})";
+  static constexpr int kOthers = 300;
+  static constexpr const char* kIssues = "comm://example.org/issues/*";
+  static constexpr const char* kNotes = "comm://example.org/notes/*";
+  stored::Tenants tenants_;
   std::uint64_t limit_ = std::uint64_t{1} << 30;
   MemoryBudget budget_{[this] { return limit_; }, [] { return Handle(); }};
   std::optional<LiveLists> lists_;
@@ -145,6 +157,45 @@ TEST_F(Queries, TheCacheKeepsToAQuarterOfTheMemoryAndYieldsIt) {
   set(3, "/text", "");
   advance(std::chrono::seconds(2));
   EXPECT_EQ(bob_.take_one<bus::ListChanged>().summary["total"], 199);
+}
+
+TEST_F(Queries, ATenantGetsItsShareOfAFullCache) {
+  limit_ = 4 << 20;
+  budget_.used();
+  limit_tenants({});
+  store(kOthers + 100, std::string(12'000, 'a'));
+  for (const char* glob : {kIssues, kNotes}) {
+    watch(bob_, R"({"search": "aa", "once": true})", 1, 2, glob);
+    advance(std::chrono::seconds(2));
+  }
+  for (const int number : {0, kOthers})
+    EXPECT_GT(tenants_.of(issue(number))->list_bytes(), static_cast<std::int64_t>(limit_ / 12));
+  EXPECT_LE(lists_->cached_bytes(), limit_ / 4);
+}
+
+TEST_F(Queries, OnlyTheTenantWithoutTimeIsRejectedAndItsSlowQueryIsLogged) {
+  limit_tenants({.scan_ms = {1000, std::chrono::seconds(60)}});
+  store(kOthers + 1);
+  std::string lines;
+  log::install([&lines](log::Level, std::string_view, std::string_view line) { lines += line; });
+  storage_.load_time = std::chrono::milliseconds(1500);
+  watch(bob_, R"({"where": {"/text": "secret"}, "once": true})", 1, 2, issue(7));
+  advance(std::chrono::seconds(2));
+  log::install({});
+  storage_.load_time = {};
+  bob_.take_one<bus::ListChanged>();
+  EXPECT_NE(lines.find(issue(7) + "\" in the tenant issues took 1500 ms"), std::string::npos);
+  EXPECT_EQ(lines.find("secret"), std::string::npos);
+
+  watch(alice_, kHighest, 1, 2, kIssues);
+  watch(alice_, kHighest, 2, 2, kNotes);
+  run();
+  EXPECT_EQ(alice_.take_one<bus::Refused>().reason, "quota_scan_ms");
+  EXPECT_EQ(alice_.take_one<bus::ListChanged>().summary["total"], 1);
+  advance(std::chrono::seconds(60));
+  watch(alice_, kHighest, 3, 2, kIssues);
+  run();
+  EXPECT_EQ(alice_.take_one<bus::ListChanged>().summary["total"], kOthers);
 }
 
 TEST_F(Queries, UnusedColumnsLastAnHour) {

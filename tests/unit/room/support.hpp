@@ -77,7 +77,9 @@ class HandStorage final : public storage::Storage {
   void load(const std::string& object,
             std::function<void(Result<std::optional<storage::Stored>>)> done) override {
     ++loads;
-    executor_.post([this, object, done = std::move(done)] { done(contents_.load(object)); });
+    const auto answer = [this, object, done = std::move(done)] { done(contents_.load(object)); };
+    if (load_time == Duration()) return executor_.post(answer);
+    slow_loads_.push_back(executor_.after(load_time, answer));
   }
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
             std::function<void(Result<void>)> done) override {
@@ -99,9 +101,11 @@ class HandStorage final : public storage::Storage {
 
   int loads = 0;
   int folds = 0;
+  Duration load_time{};
 
  private:
   Executor& executor_;
+  std::vector<Handle> slow_loads_;
   storage::Contents contents_;
   storage::Contents durable_;
   std::vector<storage::Record> pending_records_;

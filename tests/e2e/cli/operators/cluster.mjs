@@ -14,9 +14,12 @@ export class Cluster extends Site {
   storage = ["--cluster", nats.url, "--cluster-name", this.name];
 
   async start() {
-    const more = ["--cluster-name", this.name, ...this.options];
-    for (const n of [0, 1]) this.hubs[n] = await startMember(nats.url, { port: this.portOf(n), more });
+    for (const n of [0, 1]) await this.startHub(n);
     await ready(...this.hubs);
+  }
+
+  async startHub(n) {
+    this.hubs[n] = await startMember(nats.url, { port: this.portOf(n), more: ["--cluster-name", this.name, ...this.options] });
   }
 
   damage(url) {

@@ -14,7 +14,7 @@ import { metric } from "../../support/rest_client.mjs";
 import { within } from "../../support/support.mjs";
 import { writeConfig } from "../../support/webhook_receiver.mjs";
 
-const FULL = { code: 413, reason: "tenant_full" };
+export const FULL = { code: 413, reason: "tenant_full" };
 const LIMIT = 100_000;
 
 export const at = (room, action = "") => [encodeURIComponent(room), action].filter(Boolean).join("/");
@@ -30,15 +30,15 @@ export function reload(site, tenants) {
   for (const hub of site.hubs) hub.child.kill("SIGHUP");
 }
 
-function restartWith(site, tenants) {
+export function restartWith(site, tenants) {
   writeConfig({ ...site.config, tenants }, site.configFile);
   return site.restart();
 }
 
-const usageOf = async (site) => jsonLines(await site.ok("tenants", "--json"));
+export const usageOf = async (site) => jsonLines(await site.ok("tenants", "--json"));
 const sumOf = async (site, name) => (await Promise.all(site.hubs.map((hub) => metric(hub, name)))).reduce((a, b) => a + b);
 const haveFull = (site, count) => until(async () => (await sumOf(site, "tenants_full")) === count * site.hubs.length, `${count} full tenants`);
-const retryWhileFull = (request, what) => until(() => request().then(() => true, (error) => error.reason !== "tenant_full" && Promise.reject(error)), what);
+export const retryWhileFull = (request, what) => until(() => request().then(() => true, (error) => error.reason !== "tenant_full" && Promise.reject(error)), what);
 const holds = (site, room, data) => until(async () => isDeepStrictEqual(await site.ann("GET", at(room, "data")), data), JSON.stringify(data));
 
 /** A cluster takes the object over once it knows its owner to be dead. */
