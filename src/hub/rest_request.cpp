@@ -123,7 +123,8 @@ Result<Value> RestRequest::json(std::string_view rounded) const {
     return Error(Code::kTooLarge,
                  "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
                      " values: send it in parts, or as an update (POST OBJECT/update)");
-  if (memory != nullptr && !memory->admit_buffer(text.size() + values * sizeof(Value)))
+  // A route copies its text into a document and an update before a room checks anything.
+  if (memory != nullptr && !memory->admit_buffer(3 * text.size() + values * sizeof(Value)))
     return stored::no_memory();
   Result<Value> value = encoding::parse_json_exact_except(text, rounded);
   if (!value.ok())

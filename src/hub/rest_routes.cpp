@@ -152,7 +152,6 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(name, field<std::string>(fields, "url", ""));
   SYNCLINE_TRY_ASSIGN(url, bus::named_object(name));
   SYNCLINE_TRY_ASSIGN(options, creation_options(url, fields));
-  SYNCLINE_TRY_ASSIGN(data, field<Value>(fields, "data", Value::object()));
   RestWarnings warnings(url);
   SYNCLINE_TRY(
       warnings.check_rules(options.access, text_of(request.http.body), "access", call.policy()));
@@ -160,7 +159,10 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   call.warn(std::move(warnings));
   crdt::Doc doc({.client = object::draw_client_id(call.random()), .cleanup = false});
   SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
-  SYNCLINE_TRY(object::fill_initial(doc, data, static_cast<content::TypedForms>(typed)));
+  const Value empty = Value::object();
+  const Value* const data = fields.find("data");
+  SYNCLINE_TRY(object::fill_initial(doc, data != nullptr ? *data : empty,
+                                    static_cast<content::TypedForms>(typed)));
   options.state = doc.encode_state_as_update_v1();
   if (const Result<access::Rules> rules = access::Rules::parse(options.access); rules.ok())
     call.warnings().add_from_room(access::data_warnings_of(*rules, doc));

@@ -1,4 +1,4 @@
-// A hub at the margin of `ulimit -d`, where the holes in its heap decide. Only `make soak` runs this.
+// A hub at the margin of `ulimit -d`, where each estimate must hold. Only `make soak` runs this.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { until } from "../../support/until.mjs";
@@ -56,4 +56,12 @@ test("the holes that writes leave in the heap do not count as free", async (t) =
     for (let n = 0; n < 30; n++) await reader.subscribe(`sheet${n}`);
   }, { reason: "memory" });
   await succeeds(hub, "POST", "", { url: "small" });
+});
+
+test("a hub with a history survives one large creation after another", async (t) => {
+  const hub = await starter(t, limitedTo(128))(["--config", writeConfig({ history: ["**"] })]);
+  for (let n = 0; n < 12; n++) {
+    const data = n % 2 ? sheetOf(6) : { text: noise(6e6) };
+    await until(() => unlessShort(hub, "POST", "", { url: `sheet${n}`, data }), "the creation");
+  }
 });
