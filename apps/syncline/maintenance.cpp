@@ -55,9 +55,13 @@ class ObjectDecoder final : private Random {
     return Error(Code::kMalformed, decoded.error().message());
   }
   bool has_row(const storage::Stored& stored, ByteView row) {
-    const auto read = room::read_unloaded(stored, {}, *this, nullptr);
+    const std::optional<room::StoredRow> parts = room::StoredRow::read(row);
     // A row of another format is never used.
-    return !room::read_stored_row(row, {}) || (read && std::ranges::equal(read->stored_row, row));
+    if (!parts) return true;
+    query::Query query;
+    if (parts->words) query.search = query::Search::parse("any").value();
+    const auto read = room::read_unloaded(stored, query, *this, nullptr);
+    return read && std::ranges::equal(read->stored_row, row);
   }
   bool client_file() const { return client_file_; }
   const std::vector<std::string>& warnings() const { return warnings_; }

@@ -1,5 +1,6 @@
 // Queries that find no cache: the first one ever, one by a new attribute, and those after a restart.
 import { cpSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { WatchListOptions } from "@syncline/client";
 import { Hub } from "../lib/hub.js";
 import { withFolder } from "../lib/hub_process.js";
@@ -15,7 +16,10 @@ const CLIENTS = 1000;
 async function queryCosts(hub: Hub, ...queries: WatchListOptions[]): Promise<number[]> {
   const user = await settled(hub, "first");
   const costs: number[] = [];
-  for (const query of queries) costs.push(await costOf(hub, () => ask(user, query)));
+  for (const query of queries) {
+    // The hub stores rows after its answer.
+    costs.push(await costOf(hub, () => ask(user, query).then(() => sleep(300))));
+  }
   return costs;
 }
 
@@ -65,13 +69,14 @@ export function measureFirstQueries(syncline: string, rounds: number, count: num
       results.push([
         sqliteCost(count),
         ...(await onCopy((hub) => pagingCost(hub, count), editCost)),
-        ...(await onCopy((hub) => queryCosts(hub, QUERY, BY_LABEL), (hub) => queryCosts(hub, QUERY), (hub) => queryCosts(hub, SEARCH), editCost)),
+        ...(await onCopy((hub) => queryCosts(hub, QUERY, BY_LABEL, SEARCH), (hub) => queryCosts(hub, QUERY), (hub) => queryCosts(hub, SEARCH), editCost)),
       ]);
     }
-    const [sqlite, paging, plainEdit, first, byLabel, query, search, edit] = results[0].map((_, column) => median(results.map((round) => round[column])));
+    const [sqlite, paging, plainEdit, first, byLabel, firstSearch, query, search, edit] = results[0].map((_, column) => median(results.map((round) => round[column])));
     const ratio = reportRatio.bind(null, report);
     const [ofPaging, ofSqlite] = [`${milliseconds(paging)} of paging`, `${milliseconds(sqlite)} of SQLite`];
     ratio(`the first query ever on ${count.toLocaleString("en")} issues`, first, paging, ofPaging, 0.7);
+    ratio("the first search ever", firstSearch, paging, ofPaging, 0.7);
     ratio("a query by a new attribute", byLabel, paging, ofPaging, 0.1);
     ratio("the first query after a restart", query, sqlite, ofSqlite, 10);
     ratio("the first search after a restart", search, sqlite, ofSqlite, 10);

@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "table/queries/unloaded_reads.hpp"
+#include "room/lists/stored_row.hpp"
 
 namespace syncline::cluster {
 
@@ -12,7 +12,7 @@ struct LogChanges::Search {
   struct Change {
     /// Of the last update.
     std::uint64_t seq = 0;
-    std::optional<std::size_t> head_hash;
+    std::optional<std::uint64_t> head_hash;
   };
 
   /// Returns false once it has read too much.
@@ -32,7 +32,7 @@ struct LogChanges::Search {
       else if (record->kind == storage::RecordKind::kUpdate)
         change.seq = std::max(change.seq, record->seq);
       else
-        change.head_hash = table::hash_of_head(record->bytes);
+        change.head_hash = room::hash_of_head(record->bytes);
     }
     return bytes <= kChangesBytesMax;
   }
@@ -80,7 +80,7 @@ void LogChanges::find(const Found& found) {
 void LogChanges::read(const std::shared_ptr<Search>& search, std::size_t stream) {
   if (stream == search->upto.size())
     return search->found([this, search](const std::string& url, std::uint64_t seq,
-                                        std::size_t head_hash) {
+                                        std::uint64_t head_hash) {
       const auto found = search->by_digest.find(streams_.topics_of(url).log.key);
       return found != search->by_digest.end() &&
              (found->second.seq > seq || found->second.head_hash.value_or(head_hash) != head_hash);

@@ -204,8 +204,10 @@ Result<Bytes> StoredState::update() const {
 }
 
 bool StoredState::inflate(std::span<std::uint8_t> out) const {
-  const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
-                                                                     &ZSTD_freeDCtx);
+  // Making one asks the processor for its features, which takes microseconds in a virtual machine.
+  thread_local const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
+                                                                                  &ZSTD_freeDCtx);
+  ZSTD_DCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
   ZSTD_DCtx_refPrefix(context.get(), texts_.data(), texts_.size());
   return ZSTD_decompressDCtx(context.get(), out.data(), out.size(), update_.data(),
                              update_.size()) == out.size();

@@ -22,15 +22,32 @@ struct Word {
   CharacterClass kind = CharacterClass::kSeparator;
 };
 
-void each_word(std::string_view text, FunctionRef<void(const Word&)> visit) {
+void each_word(std::string_view text, bool needs_sources, FunctionRef<void(const Word&)> visit) {
   Word word;
   const auto end_word = [&] {
     if (word.text.size() > 1) visit(word);
     word.text.resize(1);
     word.sources.resize(1);
   };
+  const auto add_sources = [&](std::size_t at, std::size_t step) {
+    for (; needs_sources && word.sources.size() < word.text.size(); at += step)
+      word.sources.push_back(at);
+  };
   std::u32string folded;
   for (std::size_t at = 0; at < text.size();) {
+    // Most characters continue a word in ASCII, or end one.
+    const std::size_t run = at;
+    if (word.kind == CharacterClass::kSpaced)
+      while (at < text.size() && text[at] >= 'a' && text[at] <= 'z') ++at;
+    word.text.append(text, run, at - run);
+    add_sources(run, 1);
+    if (at == text.size()) break;
+    if (text[at] == ' ') {
+      end_word();
+      word.kind = CharacterClass::kSeparator;
+      ++at;
+      continue;
+    }
     const encoding::CodePoint point = encoding::decode_at(text, at);
     folded.clear();
     append_folded(folded, point.value);
@@ -43,7 +60,7 @@ void each_word(std::string_view text, FunctionRef<void(const Word&)> visit) {
       }
       if (word.kind == CharacterClass::kSeparator) continue;
       encoding::append_utf8(word.text, part);
-      while (word.sources.size() < word.text.size()) word.sources.push_back(at);
+      add_sources(at, 0);
     }
     at += point.bytes;
   }
@@ -96,7 +113,7 @@ std::string words_of(std::span<const std::string> texts) {
   std::string words;
   std::unordered_set<std::string> seen;
   for (const std::string& text : texts) {
-    each_word(text, [&](const Word& word) {
+    each_word(text, false, [&](const Word& word) {
       if (seen.insert(word.text).second) words += word.text;
     });
   }
@@ -110,7 +127,7 @@ Result<Search> Search::parse(std::string_view text) {
   };
   if (text.size() > kSearchBytes) return too_many(kSearchBytes, "bytes");
   Search search;
-  each_word(text, [&](const Word& word) {
+  each_word(text, false, [&](const Word& word) {
     std::string needle = word.text.substr(word.kind == CharacterClass::kUnspaced ? 1 : 0);
     if (std::ranges::count(search.needles_, needle) == 0)
       search.needles_.push_back(std::move(needle));
@@ -131,7 +148,7 @@ std::string Search::excerpt(std::span<const std::string> texts) const {
   for (const std::string& text : texts) {
     std::bitset<kSearchWords> found;
     std::size_t match = text.size();
-    each_word(text, [&](const Word& word) {
+    each_word(text, true, [&](const Word& word) {
       for (std::size_t i = 0; i < needles_.size(); ++i) {
         const std::size_t at = found[i] ? std::string::npos : word.text.find(needles_[i]);
         if (at == std::string::npos) continue;

@@ -81,6 +81,9 @@ class Room final : public std::enable_shared_from_this<Room>,
   bool idle() const;
   /// Whether closing it now would fail no request. Appends and subscriptions may be open.
   bool between_requests() const;
+  /// Whether the storage has all its changes, so that a query may read it there. If so, the room
+  /// announces its next change.
+  bool let_query_read_storage();
   /// May be forgotten when idle: the storage has it, or nothing was ever written.
   bool unloadable() const { return state_.head.durable; }
   /// The storage has its head, durably.

@@ -153,6 +153,13 @@ bool Room::between_requests() const {
          history_.idle() && files_.idle();
 }
 
+bool Room::let_query_read_storage() {
+  const bool is_stored =
+      life_ == Life::kOpen && jobs_.free() && log_.known_durably() && log_.outputs().settled();
+  if (is_stored) list_notices_.note_read();
+  return is_stored;
+}
+
 void Room::close(const char* reason, std::function<void()> done) {
   when_free([this, reason, done = std::move(done)] {
     if (life_ == Life::kOpen) life_ = Life::kClosing;

@@ -72,22 +72,33 @@ class Disk::DiskStorage final : public storage::Storage, private storage::RowSto
   }
 
  private:
-  void read_small(std::vector<std::string> urls, bool takes_rows,
+  void read_rows(std::vector<std::string> urls,
+                 std::function<void(Result<std::vector<Bytes>>)> done) override {
+    read(std::move(done), [&disk = disk_, urls](const storage::Contents&) {
+      std::vector<Bytes> rows;
+      rows.reserve(urls.size());
+      for (const std::string& url : urls)
+        rows.push_back(disk.rows_.contains(url) ? disk.rows_.at(url) : Bytes());
+      return Result<std::vector<Bytes>>(std::move(rows));
+    });
+  }
+
+  void read_small(std::vector<std::string> urls,
                   std::function<void(Result<storage::SmallPage>)> done) override {
-    read(std::move(done), [&disk = disk_, urls, takes_rows](const storage::Contents& contents) {
+    read(std::move(done), [&disk = disk_, urls](const storage::Contents& contents) {
       storage::SmallPage page{.objects = {}, .as_of = disk.writes_};
       for (const std::string& url : urls) {
         std::optional<Stored> stored = contents.load(url);
         if (!stored) continue;
         const storage::Sizes sizes = storage::Sizes::of(*stored);
-        if (const auto row = disk.rows_.find(url); takes_rows && row != disk.rows_.end())
-          page.objects.push_back({url, row->second, {stored->head, {}, 0, {}}});
-        else if (sizes.snapshot + sizes.log + sizes.folded <= storage::kSmallStoredBytes)
-          page.objects.push_back({url, {}, *std::move(stored)});
+        if (sizes.snapshot + sizes.log + sizes.folded <= storage::kSmallStoredBytes)
+          page.objects.push_back({url, *std::move(stored)});
       }
       return Result<storage::SmallPage>(std::move(page));
     });
   }
+
+  bool has_rows() const override { return !disk_.rows_.empty(); }
 
   void store_rows(storage::SmallPage page) override {
     call(Read{[&disk = disk_, page = std::move(page)](const storage::Contents&) {

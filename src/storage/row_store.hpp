@@ -19,10 +19,10 @@ inline constexpr std::size_t kSmallPageBytes = std::size_t{1} << 20;
 
 struct SmallObject {
   std::string url;
-  /// Empty if there is none, or if it was not asked for.
-  Bytes row = {};
-  /// With a row, it has only the head.
+  /// What read_small() returns.
   Stored stored = {};
+  /// What store_rows() takes.
+  Bytes row = {};
   /// The storage's own number for it.
   std::int64_t id = 0;
 };
@@ -36,8 +36,14 @@ struct SmallPage {
 /// Thread, callbacks and errors: as for Storage::load().
 class RowStore {
  public:
+  /// Whether it has ever stored a row.
+  virtual bool has_rows() const = 0;
+  /// Returns the rows of the first of `urls`, until they have kSmallPageBytes. A missing or damaged
+  /// one is empty. It is fastest if they are in ascending order.
+  virtual void read_rows(std::vector<std::string> urls,
+                         std::function<void(Result<std::vector<Bytes>>)> done) = 0;
   /// Returns `urls` in their order, but for those that are missing, damaged or too large.
-  virtual void read_small(std::vector<std::string> urls, bool takes_rows,
+  virtual void read_small(std::vector<std::string> urls,
                           std::function<void(Result<SmallPage>)> done) = 0;
   /// Stores the rows of a page that was read, unless their objects have changed since. It may
   /// store none, and reports nothing.

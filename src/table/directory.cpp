@@ -12,6 +12,7 @@
 #include "room/lists/list_entry.hpp"
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
+#include "storage/row_store.hpp"
 #include "stored/read_head.hpp"
 #include "table/tasks/maintenance.hpp"
 #include "table/tuning.hpp"
@@ -21,7 +22,11 @@ namespace syncline::table {
 Directory::Directory(room::Ports ports)
     : ports_(std::move(ports)),
       attached_(ports_.bus.attach(bus::Address(bus::kRooms), *this,
-                                  [this](const bus::Message& message) { receive(message); })) {}
+                                  [this](const bus::Message& message) { receive(message); })) {
+  // A hub that has had queries will soon need the index.
+  if (storage::RowStore* const rows = ports_.storage.row_store(); rows && rows->has_rows())
+    readers_.update([](const Result<void>&) {});
+}
 
 Result<void> Directory::pass(const bus::Message& message) const {
   if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll) ||

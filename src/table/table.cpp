@@ -216,6 +216,12 @@ void RoomTable::receive(const bus::Message& message) {
   }
 }
 
+bool RoomTable::let_query_read(const std::string& url, bool takes_loaded) {
+  if (loading_.contains(url)) return false;
+  const auto found = rooms_.find(url);
+  return found == rooms_.end() || (takes_loaded && found->second.room->let_query_read_storage());
+}
+
 void RoomTable::on_notice(const std::string& identity, const room::Notice& notice) {
   send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeAdded{identity, notice});
 }

@@ -175,6 +175,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
               const stored::Head* tombstone);
   std::shared_ptr<room::Room> attach(stored::ObjectState state);
   void detach(const std::string& url);
+  /// As UnloadedReader::MayRead.
+  bool let_query_read(const std::string& url, bool takes_loaded);
   void unload_idle(const stored::Tenant* tenant);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
@@ -202,7 +204,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   Families families_;
   Maintenance maintenance_{ports_, *this};
   MemoryWatch memory_{ports_, [this](const stored::Tenant* tenant) { unload_idle(tenant); }};
-  UnloadedReader unloaded_{ports_, [this](const std::string& url) { return is_open(url); }};
+  UnloadedReader unloaded_{ports_, std::bind_front(&RoomTable::let_query_read, this)};
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

@@ -55,7 +55,8 @@ inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 inline constexpr std::size_t kResizesPerList = 1000;
 /// All lists take at most this part of the hub's memory. Past it: 503.
 inline constexpr std::uint64_t kListsMemoryShare = 2;
-/// The step in which lists and their cache claim memory, since each claim measures the process.
+/// The least step in which lists and their cache claim memory, since each claim measures the
+/// process.
 inline constexpr std::uint64_t kListClaimBytes = std::uint64_t{256} << 10;
 /// The step in which one list counts its ranking, and the objects that it has yet to read.
 inline constexpr std::uint64_t kListStepBytes = 2048;
@@ -79,7 +80,7 @@ inline constexpr std::size_t kScanPage = 1000;
 inline constexpr std::size_t kScanLookahead = 4;
 /// A scan lets others run after this time, or after reading this many rooms.
 inline constexpr Duration kScanSlice = std::chrono::milliseconds(5);
-inline constexpr std::size_t kScanSliceReads = 128;
+inline constexpr std::size_t kScanSliceReads = 192;
 /// A tenant's new queries get 429 while it has less than this part of `scan_ms` left.
 inline constexpr int kScanMarginShare = 100;
 /// A round of a query that takes longer is logged.

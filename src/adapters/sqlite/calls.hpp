@@ -66,8 +66,9 @@ struct SmallCall {
   std::uint64_t call;
   std::uint64_t after;
   std::vector<std::string> urls;
-  bool takes_rows;
 };
+
+struct RowsCall : SmallCall {};
 
 struct ListCall {
   const Caller* caller;
@@ -130,7 +131,7 @@ class CallQueue {
 };
 
 using WriteCall = std::variant<AppendCall, FoldCall, RepairCall, ScrubCall, storage::SmallPage>;
-using ReadCall = std::variant<LoadCall, SmallCall, ListCall>;
+using ReadCall = std::variant<LoadCall, SmallCall, RowsCall, ListCall>;
 
 enum class WriteState : std::uint8_t {
   kWritable,
@@ -186,6 +187,7 @@ struct Callbacks {
   Waiting<std::optional<storage::Stored>> loads;
   Waiting<std::vector<storage::ListEntry>> lists;
   Waiting<storage::SmallPage> pages;
+  Waiting<std::vector<Bytes>> rows;
 };
 
 /// One SqliteStorage, as the reader and the writer see it. Several can share a file.

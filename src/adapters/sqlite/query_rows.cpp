@@ -12,16 +12,33 @@ Result<bool> has_query_rows(Database& database) {
   return version >= kSchemaVersionWithRows;
 }
 
-Result<Bytes> QueryRowReader::read(ObjectKey object) {
+Result<std::vector<Bytes>> QueryRowReader::read(std::span<const std::string> urls) {
   if (!is_prepared_)
-    SYNCLINE_TRY(
-        database_.prepare({{select_, "SELECT bytes, crc FROM query_row WHERE object = ?1"}}));
+    SYNCLINE_TRY(database_.prepare(
+        {{select_,
+          "SELECT url, bytes, query_row.crc FROM object LEFT JOIN query_row ON object = id"
+          " WHERE url >= ?1 ORDER BY url"}}));
   is_prepared_ = true;
   const StatementScope scope(select_);
-  SYNCLINE_TRY_ASSIGN(found, select_.bind(1, object.id).step());
-  const ByteView bytes = found ? select_.blob(0) : ByteView();
-  if (!found || head_checksum(object.url, bytes) != select_.integer(1)) return Bytes();
-  return Bytes(bytes.begin(), bytes.end());
+  std::vector<Bytes> rows;
+  std::size_t total = 0;
+  bool found = false;
+  for (const std::string& url : urls) {
+    if (total >= storage::kSmallPageBytes) break;
+    // A step costs a third of a search, and mostly finds the next URL.
+    Result<bool> next = found ? select_.step() : false;
+    if (next.ok() && !(*next && select_.text(0) == url)) {
+      select_.reset();
+      next = select_.bind(1, url).step();
+    }
+    if (!next.ok()) return next.error();
+    found = *next;
+    const ByteView bytes = found && select_.text(0) == url ? select_.blob(1) : ByteView();
+    const bool is_sound = !bytes.empty() && head_checksum(url, bytes) == select_.integer(2);
+    rows.push_back(is_sound ? Bytes(bytes.begin(), bytes.end()) : Bytes());
+    total += bytes.size();
+  }
+  return rows;
 }
 
 Result<void> QueryRowWriter::open() {

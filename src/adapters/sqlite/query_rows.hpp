@@ -20,8 +20,8 @@ class QueryRowReader {
  public:
   explicit QueryRowReader(Database& database) : database_(database) {}
 
-  /// Returns no bytes for a missing or damaged row. REQUIRES: has_query_rows().
-  Result<Bytes> read(ObjectKey object);
+  /// As RowStore::read_rows(). REQUIRES: has_query_rows().
+  Result<std::vector<Bytes>> read(std::span<const std::string> urls);
 
  private:
   Database& database_;

@@ -96,6 +96,8 @@ void Reader::run() {
         answer(*load);
       else if (const auto* const small = std::get_if<SmallCall>(&call))
         answer(*small);
+      else if (const auto* const rows = std::get_if<RowsCall>(&call))
+        answer(*rows);
       else
         lists.push_back(std::get<ListCall>(std::move(call)));
     }
@@ -118,6 +120,18 @@ void Reader::answer(const SmallCall& call) {
   call.caller->report(
       [number = call.call, result = with_repair([&] { return read_small(call); })](
           Callbacks& callbacks) mutable { callbacks.pages.answer(number, std::move(result)); });
+}
+
+void Reader::answer(const RowsCall& call) {
+  progress_.wait_for(call.after);
+  const auto read = [&]() -> Result<std::vector<Bytes>> {
+    if (!fresh_.has_query_rows) return std::vector<Bytes>(call.urls.size());
+    return query_rows_.read(call.urls);
+  };
+  call.caller->report(
+      [number = call.call, result = with_repair(read)](Callbacks& callbacks) mutable {
+        callbacks.rows.answer(number, std::move(result));
+      });
 }
 
 /// Gives a list its turn. True: it is answered.
@@ -171,10 +185,10 @@ Result<Stored> Reader::load_parts(ObjectKey object, const Fresh::Object& fresh) 
 
 Result<storage::SmallPage> Reader::read_small(const SmallCall& call) {
   storage::SmallPage page{.objects = {}, .as_of = call.after};
-  const bool takes_rows = call.takes_rows && fresh_.has_query_rows;
   std::size_t room = storage::kSmallPageBytes;
   const auto add = [&](ObjectKey object, const Fresh::Object& fresh) -> Result<void> {
-    const Result<std::size_t> added = add_small(page, object, fresh, takes_rows, room);
+    if (room == 0) return {};
+    const Result<std::size_t> added = add_small(page, object, fresh);
     // A load says what is wrong with it.
     if (!added.ok() && is_corruption(added.error())) return added.error();
     if (added.ok()) room -= std::min(room, *added);
@@ -189,21 +203,12 @@ Result<storage::SmallPage> Reader::read_small(const SmallCall& call) {
 }
 
 Result<std::size_t> Reader::add_small(storage::SmallPage& page, ObjectKey object,
-                                      const Fresh::Object& fresh, bool takes_row,
-                                      std::size_t room) {
-  if (room == 0) return room;
-  SYNCLINE_TRY_ASSIGN(row, takes_row ? query_rows_.read(object) : Bytes());
-  if (const std::size_t bytes = row.size(); bytes > 0) {
-    SYNCLINE_TRY_ASSIGN(head, rows_.head(object, fresh.head));
-    page.objects.push_back({std::string(object.url), std::move(row), {}, object.id});
-    page.objects.back().stored.head = std::move(head);
-    return bytes + page.objects.back().stored.head.size();
-  }
+                                      const Fresh::Object& fresh) {
   const auto sizes = sizes_.measure(object, rows_.snapshots(), fresh.rows);
   const std::uint64_t bytes = sizes ? sizes->snapshot + sizes->log + sizes->folded : 0;
   if (!sizes || bytes > storage::kSmallStoredBytes) return std::size_t{0};
   SYNCLINE_TRY_ASSIGN(stored, load_parts(object, fresh));
-  page.objects.push_back({std::string(object.url), {}, std::move(stored), object.id});
+  page.objects.push_back({std::string(object.url), std::move(stored), {}, object.id});
   return static_cast<std::size_t>(bytes) + page.objects.back().stored.head.size();
 }
 

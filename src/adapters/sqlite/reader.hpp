@@ -49,6 +49,7 @@ class Reader {
   void run();
   void answer(const LoadCall& call);
   void answer(const SmallCall& call);
+  void answer(const RowsCall& call);
   bool go_on(ListCall& list);
 
   /// Calls `read`, and once more after a repair if it meets a damaged page.
@@ -57,10 +58,9 @@ class Reader {
   Result<std::optional<storage::Stored>> load(const std::string& object);
   Result<storage::Stored> load_parts(ObjectKey object, const Fresh::Object& fresh);
   Result<storage::SmallPage> read_small(const SmallCall& call);
-  /// Adds the object unless it is too large, and returns its bytes. `room` is what the page has
-  /// left.
+  /// Adds the object unless it is too large, and returns its bytes.
   Result<std::size_t> add_small(storage::SmallPage& page, ObjectKey object,
-                                const Fresh::Object& fresh, bool takes_row, std::size_t room);
+                                const Fresh::Object& fresh);
   Result<bool> look_on(ListCall& call);
   Result<bool> look_among(ListCall& call);
   /// Calls `visit(object, fresh)` for those of `urls` that exist, in one transaction.

@@ -234,8 +234,9 @@ class Salvage {
         SYNCLINE_TRY(note(object, read.error(), "an update"));
     if (!object.damage.problem.empty()) object.stored = {};
     if (head.ok()) object.stored.head = *std::move(head);
-    if (Result<Bytes> row = has_query_rows_ ? query_rows_.read(key) : Bytes(); row.ok())
-      object.query_row = *std::move(row);
+    if (!has_query_rows_) return object;
+    if (auto rows = query_rows_.read({&object.damage.url, 1}); rows.ok())
+      object.query_row = std::move(rows->front());
     return object;
   }
 

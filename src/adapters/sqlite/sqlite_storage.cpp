@@ -227,11 +227,19 @@ void SqliteStorage::list_among(std::vector<std::string> objects, const std::stri
   threads_->reader->push(std::move(call));
 }
 
-void SqliteStorage::read_small(std::vector<std::string> urls, bool takes_rows,
+void SqliteStorage::read_rows(std::vector<std::string> urls,
+                              std::function<void(Result<std::vector<Bytes>>)> done) {
+  callbacks_->rows.add(++calls_, std::move(done));
+  threads_->reader->push(RowsCall{{caller_, calls_, threads_->writes, std::move(urls)}});
+}
+
+void SqliteStorage::read_small(std::vector<std::string> urls,
                                std::function<void(Result<storage::SmallPage>)> done) {
   callbacks_->pages.add(++calls_, std::move(done));
-  threads_->reader->push(SmallCall{caller_, calls_, threads_->writes, std::move(urls), takes_rows});
+  threads_->reader->push(SmallCall{caller_, calls_, threads_->writes, std::move(urls)});
 }
+
+bool SqliteStorage::has_rows() const { return threads_->fresh.has_query_rows; }
 
 void SqliteStorage::store_rows(storage::SmallPage page) { threads_->writer->push(std::move(page)); }
 

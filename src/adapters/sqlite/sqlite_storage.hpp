@@ -88,8 +88,11 @@ class SqliteStorage : public storage::Storage,
   void take_changes(std::function<void(Result<storage::HeadChanges>)> done) override;
   void list_among(std::vector<std::string> objects, const std::string& glob, std::size_t limit,
                   std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
-  void read_small(std::vector<std::string> urls, bool takes_rows,
+  void read_rows(std::vector<std::string> urls,
+                 std::function<void(Result<std::vector<Bytes>>)> done) override;
+  void read_small(std::vector<std::string> urls,
                   std::function<void(Result<storage::SmallPage>)> done) override;
+  bool has_rows() const override;
   void store_rows(storage::SmallPage page) override;
 
   const std::shared_ptr<Threads> threads_;

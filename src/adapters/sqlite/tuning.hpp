@@ -58,6 +58,9 @@ inline constexpr std::size_t kLookUpsAtOnce = 16;
 /// The writer remembers the last change of so many groups of objects. A query's row is not stored
 /// if its group has changed since it was read.
 inline constexpr std::size_t kChangeSlots = 4096;
+/// Such rows wait for more up to these limits, since a commit costs as much as a hundred of them.
+inline constexpr std::size_t kQueryRowsBytes = std::size_t{128} << 10;
+inline constexpr std::chrono::milliseconds kQueryRowsPause{200};
 
 /// Milliseconds that a connection waits for a lock held by a foreign process that looks into the
 /// file (sqlite3).

@@ -164,6 +164,7 @@ void Writer::run(bool starts_quickly) {
     std::optional<Upkeep::Time> due = upkeep_.due();
     if (!due || (scrubs_.due() && *scrubs_.due() < *due)) due = scrubs_.due();
     if (distrusted_) due.reset();
+    if (!pages_.empty()) due = std::min(due.value_or(pages_due_), pages_due_);
     std::vector<WriteCall> calls = due ? calls_.take_until(*due) : calls_.take();
     if (calls.empty() && stopping) break;
     next_commit_ = pace(calls);
@@ -178,6 +179,7 @@ void Writer::run(bool starts_quickly) {
     // Not a wait on the queue, so that the calls that arrive meanwhile wake no thread.
     if (next_commit_) std::this_thread::sleep_until(*next_commit_);
   }
+  store_rows();
   if (!distrusted_ && scrubs_.due()) scrub();
   if (starts_quickly) index_fresh_rows();
   if (!distrusted_) handle_upkeep(upkeep_.on_close());
@@ -196,7 +198,6 @@ std::optional<CommitPacer::Time> Writer::pace(const std::vector<WriteCall>& call
 
 void Writer::carry_out(std::vector<WriteCall>& calls) {
   std::vector<FoldCall> folds;
-  std::vector<storage::SmallPage> pages;
   std::size_t bytes = 0;
   std::uint64_t writes = 0;
   std::int64_t file_bytes = 0;
@@ -207,7 +208,10 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
       continue;
     }
     if (auto* const page = std::get_if<storage::SmallPage>(&call)) {
-      pages.push_back(std::move(*page));
+      if (pages_.empty()) pages_due_ = std::chrono::steady_clock::now() + kQueryRowsPause;
+      for (const storage::SmallObject& object : page->objects)
+        page_bytes_ += object.row.size() + kRowBytes;
+      pages_.push_back(std::move(*page));
       continue;
     }
     file_bytes += file_bytes_of(call);
@@ -235,13 +239,14 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   if (space_.is_low()) space_.measure();
   space_.add_queued(-file_bytes);
   progress_.advance(writes);
-  if (!pages.empty()) store_rows(pages);
+  if (page_bytes_ >= kQueryRowsBytes || std::chrono::steady_clock::now() >= pages_due_)
+    store_rows();
 }
 
-void Writer::store_rows(std::span<const storage::SmallPage> pages) {
-  std::size_t bytes = 0;
-  for (const storage::SmallPage& page : pages)
-    for (const storage::SmallObject& object : page.objects) bytes += object.row.size() + kRowBytes;
+void Writer::store_rows() {
+  if (pages_.empty()) return;
+  const std::vector<storage::SmallPage> pages = std::exchange(pages_, {});
+  const std::size_t bytes = std::exchange(page_bytes_, 0);
   // They leave as much for edits as files do.
   const std::optional<storage::Space> space = space_.usable();
   if (distrusted_ || health_ != WriteState::kWritable || (space && bytes >= space->for_files()))

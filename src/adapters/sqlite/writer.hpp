@@ -81,7 +81,7 @@ class Writer {
   void carry_out(AppendCall& call);
   void carry_out(std::vector<FoldCall> folds);
   /// The rows are only a cache, so it drops them where the disk is short or fails.
-  void store_rows(std::span<const storage::SmallPage> pages);
+  void store_rows();
 
   /// Fails if `bytes` of content do not fit. With 0 bytes, it makes space for a deletion. May
   /// commit.
@@ -126,6 +126,10 @@ class Writer {
   Statements statements_;
   Snapshots snapshots_;
   QueryRowWriter query_rows_{*database_, fresh_.has_query_rows};
+  /// The rows that wait for a common commit.
+  std::vector<storage::SmallPage> pages_;
+  std::size_t page_bytes_ = 0;
+  std::chrono::steady_clock::time_point pages_due_;
   Health health_ = WriteState::kWritable;
   DiskSpace space_;
   Upkeep upkeep_{*database_, space_, health_};

@@ -9,6 +9,12 @@ namespace syncline::table {
 
 using stored::Tenant;
 
+namespace {
+
+std::uint64_t claim_step(std::uint64_t used) { return kListClaimBytes + used / 8; }
+
+}  // namespace
+
 ListSpace::ListSpace(const room::Ports& ports, Evict evict)
     : ports_(ports), evict_(std::move(evict)), watch_(ports, [this](const Tenant* tenant) {
         const auto found = accounts_.find(tenant);
@@ -75,7 +81,8 @@ bool ListSpace::evict_for(const Account& account, std::uint64_t bytes) {
 bool ListSpace::claim(std::uint64_t needed, std::uint64_t bytes, std::uint64_t most) {
   if (used_ + std::max(bytes, needed) > most) return false;
   if (used_ + bytes <= claim_.held) return true;
-  const stored::MemoryBudget::Claim wanted{.held = std::min(used_ + bytes + kListClaimBytes, most)};
+  const stored::MemoryBudget::Claim wanted{.held =
+                                               std::min(used_ + bytes + claim_step(used_), most)};
   if (ports_.memory == nullptr) claim_ = wanted;
   return ports_.memory == nullptr ||
          ports_.memory->try_change(claim_, wanted, stored::MemoryBudget::Use::kLoad);
@@ -92,7 +99,8 @@ void ListSpace::give_back(Account& account, std::uint64_t bytes) {
   account.bytes -= bytes;
   if (account.tenant) account.tenant->add_list_bytes(-static_cast<std::int64_t>(bytes));
   if (used_ == 0) evictable_.reset();
-  if (ports_.memory == nullptr || (used_ > 0 && used_ + 2 * kListClaimBytes > claim_.held)) return;
+  if (ports_.memory == nullptr || (used_ > 0 && used_ + 2 * claim_step(used_) > claim_.held))
+    return;
   ports_.memory->change(claim_, {.held = used_});
   watch_.check_soon();
 }

@@ -39,7 +39,7 @@ class QueryCache {
   void drop(const std::string& glob, const std::string& url);
   /// Whether an object has an update after `seq`, or another head.
   using HasChanged =
-      std::function<bool(const std::string& url, std::uint64_t seq, std::size_t head_hash)>;
+      std::function<bool(const std::string& url, std::uint64_t seq, std::uint64_t head_hash)>;
   /// Drops those rows; all if it is null.
   void drop_changed(const HasChanged& has_changed);
   std::uint64_t bytes() const { return space_.used(); }

@@ -29,6 +29,7 @@ QueryScan::QueryScan(const QuerySource& source, ListRounds& list, Results& resul
       list_(list),
       results_(results),
       request_(room::row_request(*source.query)),
+      is_whole_(!urls),
       may_refuse_(is_first),
       tenant_(source.ports.tenant_of(urls ? urls->front() : glob_prefix(list.request().glob))) {
   if (urls) {
@@ -120,16 +121,28 @@ void QueryScan::take_candidates() {
   if (const ReaderIndex& readers = source_.directory.readers(); readers.is_ready())
     return add_candidates(
         readers.candidates(list_.caller(), glob_prefix(glob), *after_, kScanPage));
-  // These heads are of no use, since their rows were not taken before the read.
   source_.ports.storage.list(glob, *after_, kScanPage,
-                             then([this](const Result<std::vector<storage::ListEntry>>& page) {
-                               if (!page.ok()) return void(outcome_ = page.error());
-                               std::vector<std::string_view> urls;
-                               for (const storage::ListEntry& entry : *page)
-                                 if (!storage::is_attachment_key(entry.object))
-                                   urls.push_back(entry.object);
-                               add_candidates(urls);
+                             then([this, drops = source_.lease.rows->drops()](
+                                      const Result<std::vector<storage::ListEntry>>& page) {
+                               page.ok() ? add_listed(*page, drops) : void(outcome_ = page.error());
                              }));
+}
+
+void QueryScan::add_listed(const std::vector<storage::ListEntry>& page, std::uint64_t drops) {
+  RowCache& rows = *source_.lease.rows;
+  // The rows are taken only after the read, so the heads hold only if no notice has come since.
+  const bool has_heads = rows.drops() == drops;
+  std::size_t objects = 0;
+  for (const storage::ListEntry& entry : page) {
+    if (storage::is_attachment_key(entry.object)) continue;
+    ++objects;
+    RowCache::Row& row = *queue_.emplace_back(Item{rows.row(entry.object)}).row;
+    if (!has_heads || row.has_head || row.is_busy) continue;
+    ++source_.ports.counters.list_examined;
+    rows.set_rights(row, entry.head);
+    row.has_head = true;
+  }
+  after_ = objects == kScanPage ? std::optional(page.back().object) : std::nullopt;
 }
 
 void QueryScan::add_candidates(const std::vector<std::string_view>& urls) {
@@ -142,7 +155,7 @@ void QueryScan::add_candidates(const std::vector<std::string_view>& urls) {
 
 void QueryScan::examine() {
   if (const RowCache::Row& first = *queue_.front().row; !first.has_head && !first.is_busy)
-    return read_heads();
+    return may_try_store(queue_.front()) ? read_stored_rows() : read_heads();
   Item item = std::move(queue_.front());
   queue_.pop_front();
   if (queue_.size() > kScanLookahead) queue_[kScanLookahead].row->prefetch();
@@ -152,8 +165,12 @@ void QueryScan::examine() {
   const Verdict& verdict = verdict_on(row);
   if (!verdict.may_read) return;
   if (!admit(row)) return queue_.push_front(std::move(item));
-  if (use_cells(row, verdict.sight)) return;
+  if (use_cells(row, verdict.sight) || (!verdict.sight && use_stored_row(item))) return;
   if (row.is_busy && !std::exchange(item.has_waited, true)) return wait_for(std::move(item));
+  if (!verdict.sight && may_try_store(item)) {
+    queue_.push_front(std::move(item));
+    return read_stored_rows();
+  }
   if (verdict.sight || item.needs_room || !source_.unloaded.is_possible())
     return read_room(item.row, verdict.sight);
   ++slice_reads_;
@@ -225,16 +242,16 @@ void QueryScan::read_batches() {
   for (auto& [shard, rows] : std::exchange(batches_, {})) {
     UnloadedBatch batch{.query = source_.query};
     batch.objects.reserve(rows.size());
-    for (const Row& row : rows) batch.objects.push_back({row->url, row->head_hash});
+    for (const Row& row : rows)
+      batch.objects.push_back({row->url, row->head_hash, is_whole_, !row->has_stored_row});
     const auto on_read = [this, asked = std::move(rows)](UnloadedBatch& read) {
-      room::Counters& counters = source_.ports.counters;
       for (std::size_t i = 0; i < asked.size(); ++i) {
         if (UnloadedBatch::Object& object = read.objects[i]; object.row) {
           ++read_;
-          ++(object.is_from_stored_row ? counters.tested_stored : counters.tested_read);
+          ++source_.ports.counters.tested_read;
           use(*asked[i], nullptr, *std::move(object.row));
         } else {
-          queue_.push_front({.row = asked[i], .needs_room = true});
+          queue_.push_front({.row = asked[i], .needs_room = true, .has_tried_store = true});
         }
         release(asked[i]);
       }
@@ -260,12 +277,79 @@ void QueryScan::release(const Row& row) {
     source_.ports.executor.post(std::move(waiting));
 }
 
+bool QueryScan::may_try_store(const Item& item) const {
+  return is_whole_ && !item.has_tried_store && source_.unloaded.is_possible() &&
+         source_.ports.storage.row_store()->has_rows();
+}
+
+// No room needs to hear of it: an object has a stored row only until its room's first change after
+// a load or a read, and the room announces that one.
+void QueryScan::read_stored_rows() {
+  ++slice_reads_;
+  std::vector<Item> items;
+  std::vector<std::string> urls;
+  const auto is_wanted = [this](const Item& item) {
+    const auto lacks = [&item](ColumnId column) { return !item.row->cell(column, nullptr); };
+    return !item.has_tried_store && !item.row->is_busy &&
+           (!item.row->has_head || std::ranges::any_of(source_.lease.columns, lacks));
+  };
+  std::deque<Item> others;
+  for (; !queue_.empty() && items.size() + others.size() < kScanPage; queue_.pop_front()) {
+    Item& item = queue_.front();
+    if (!items.empty() && !is_wanted(item)) {
+      others.push_back(std::move(item));
+      continue;
+    }
+    claim(item.row);
+    urls.push_back(item.row->url);
+    items.push_back(std::move(item));
+  }
+  queue_.insert(queue_.begin(), std::make_move_iterator(others.begin()),
+                std::make_move_iterator(others.end()));
+  const auto on_read = [this, asked = std::make_shared<std::vector<Item>>(std::move(items))](
+                           Result<std::vector<Bytes>> rows) {
+    // After an error, the objects report it.
+    if (!rows.ok()) rows = std::vector<Bytes>(asked->size());
+    for (std::size_t i = asked->size(); i-- > 0;) {
+      Item& item = (*asked)[i];
+      if (i < rows->size()) take_stored_row(item, std::move((*rows)[i]));
+      release(item.row);
+      queue_.push_front(std::move(item));
+    }
+  };
+  source_.ports.storage.row_store()->read_rows(std::move(urls), then(on_read));
+}
+
+void QueryScan::take_stored_row(Item& item, Bytes bytes) {
+  RowCache::Row& row = *item.row;
+  item.has_tried_store = true;
+  const std::optional<room::StoredRow> stored = room::StoredRow::read(bytes);
+  if (stored && !row.has_head) {
+    ++source_.ports.counters.list_examined;
+    row.has_head = source_.lease.rows->set_rights(row, *stored);
+  }
+  row.has_stored_row = stored && row.has_head && stored->head_hash == row.head_hash;
+  if (row.has_stored_row) item.stored = std::move(bytes);
+}
+
+bool QueryScan::use_stored_row(const Item& item) {
+  const std::optional<room::StoredRow> stored = room::StoredRow::read(item.stored);
+  std::optional<room::QueryRow> read = stored ? stored->cells_of(*source_.query) : std::nullopt;
+  if (!read && stored && !stored->words && source_.query->search.has_words())
+    item.row->has_stored_row = false;
+  if (!read) return false;
+  ++read_;
+  ++source_.ports.counters.tested_stored;
+  use(*item.row, nullptr, *std::move(read));
+  return true;
+}
+
 void QueryScan::read_heads() {
   storage::HeadSource* const heads = source_.ports.storage.head_source();
   const std::size_t most = heads != nullptr ? kScanPage : 1;
   std::multimap<std::string, Row> rows;
   for (auto at = queue_.begin(); at != queue_.end() && rows.size() < most; ++at) {
-    if (at->row->has_head || at->row->is_busy) continue;
+    if (at->row->has_head || at->row->is_busy || may_try_store(*at)) continue;
     claim(at->row);
     rows.emplace(at->row->url, at->row);
   }

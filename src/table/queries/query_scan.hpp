@@ -1,6 +1,6 @@
 // QueryScan: finds the cells of a query for each object that its caller may read. It takes them
-// from the cache, or else from a batch of unloaded objects, or else reads the room as the caller.
-// It caches what others may share.
+// from the cache, or else from a stored row or a batch of unloaded objects, or else reads the room
+// as the caller. It caches what others may share.
 #pragma once
 
 #include <deque>
@@ -8,8 +8,8 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -74,6 +74,9 @@ class QueryScan {
     bool has_waited = false;
     /// A batch has left it out.
     bool needs_room = false;
+    bool has_tried_store = false;
+    /// Its stored row, if that belongs to the row's head.
+    Bytes stored = {};
   };
   struct Verdict {
     bool may_read = false;
@@ -87,6 +90,8 @@ class QueryScan {
   void advance();
   bool has_candidates() const;
   void take_candidates();
+  /// `drops` are those of the cache before the read of `page`.
+  void add_listed(const std::vector<storage::ListEntry>& page, std::uint64_t drops);
   void add_candidates(const std::vector<std::string_view>& urls);
 
   /// Handles the first of `queue_`.
@@ -100,6 +105,11 @@ class QueryScan {
   void read_batches();
   void log_if_slow() const;
   void wait_for(Item item);
+  bool may_try_store(const Item& item) const;
+  /// Takes the first items from the queue, and returns them with their stored rows.
+  void read_stored_rows();
+  void take_stored_row(Item& item, Bytes bytes);
+  bool use_stored_row(const Item& item);
   void read_heads();
   void read_room(const Row& row, const SightKey& sight);
   void room_read(RowCache::Row& row, const SightKey& sight, Result<bus::Body> reply);
@@ -121,13 +131,15 @@ class QueryScan {
   /// Rows with equal rights and an equal grant share one decision.
   std::map<std::pair<std::shared_ptr<stored::Head>, access::Role>, Verdict> verdicts_;
   std::vector<const Value*> cells_;
-  std::set<Row> claimed_;
+  std::unordered_set<Row> claimed_;
   /// The rows for the next batches, by the thread that owns their objects.
   std::map<std::size_t, std::vector<Row>> batches_;
   /// The requests and waits in progress.
   std::size_t open_ = 0;
   Result<void> outcome_;
 
+  /// It tests all objects, and not only changed ones.
+  const bool is_whole_;
   bool may_refuse_;
   /// Of the last object that the caller may read. A slice has those of one tenant.
   std::shared_ptr<stored::Tenant> tenant_;

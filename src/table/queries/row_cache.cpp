@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "stored/read_head.hpp"
-#include "table/queries/unloaded_reads.hpp"
 
 namespace syncline::table {
 namespace {
@@ -77,20 +76,30 @@ std::shared_ptr<RowCache::Row> RowCache::row(std::string_view url) {
 }
 
 void RowCache::set_rights(Row& row, ByteView stored) {
-  row.head_hash = hash_of_head(stored);
+  row.head_hash = room::hash_of_head(stored);
   Result<stored::Head> head = stored::read_head(row.url, stored);
   if (!head.ok() || head->deleted_ms) return;
-  stored::Head rights;
-  rights.owner = std::move(head->owner);
-  rights.rules = std::move(head->rules);
-  rights.invited = std::move(head->invited);
-  rights.kicked = std::move(head->kicked);
-  rights.schema = stored::schema_name(head->schema);
+  stored::Head rights = room::rights_of(*std::move(head));
   std::string encoded(text_of(rights.encode()));
-  if (const auto known = rights_.find(encoded); known != rights_.end()) {
-    row.rights = known->second.head;
-    return;
-  }
+  if (!use_known_rights(row, encoded)) add_rights(row, std::move(encoded), std::move(rights));
+}
+
+bool RowCache::set_rights(Row& row, const room::StoredRow& stored) {
+  row.head_hash = stored.head_hash;
+  std::string encoded(text_of(stored.rights));
+  if (use_known_rights(row, encoded)) return true;
+  Result<stored::Head> rights = stored::Head::decode(stored.rights);
+  if (rights.ok()) add_rights(row, std::move(encoded), *std::move(rights));
+  return row.rights != nullptr;
+}
+
+bool RowCache::use_known_rights(Row& row, const std::string& encoded) const {
+  const auto known = rights_.find(encoded);
+  if (known != rights_.end()) row.rights = known->second.head;
+  return known != rights_.end();
+}
+
+void RowCache::add_rights(Row& row, std::string encoded, stored::Head rights) {
   row.rights = std::make_shared<stored::Head>(std::move(rights));
   if (row.bytes_ == 0) return;
   if (space_.try_take(*row.account_, rights_bytes(encoded)))
@@ -113,11 +122,13 @@ void RowCache::release(Row& row) {
 }
 
 void RowCache::drop(const std::string& url) {
+  ++drops_;
   if (const auto dropped = rows_.extract(url)) release(*dropped.mapped());
   next_ = rows_.end();
 }
 
 void RowCache::drop_if(std::string_view prefix, FunctionRef<bool(const Row&)> is_dropped) {
+  ++drops_;
   const std::size_t before = rows_.size();
   for (auto at = rows_.lower_bound(prefix); at != rows_.end() && at->first.starts_with(prefix);)
     if (const auto row = at++; is_dropped(*row->second)) release(*rows_.extract(row).mapped());

@@ -14,6 +14,7 @@
 
 #include "base/compiler.hpp"
 #include "base/function_ref.hpp"
+#include "room/lists/stored_row.hpp"
 #include "stored/head.hpp"
 #include "table/lists/list_space.hpp"
 
@@ -48,10 +49,12 @@ class RowCache {
     /// Only the fields that decide rights, shared by all rows with the same. Null until
     /// `has_head`, and if the storage has no readable head of a live object.
     std::shared_ptr<stored::Head> rights;
-    std::size_t head_hash = 0;
+    std::uint64_t head_hash = 0;
     /// The last update that all its cells include; 0 if that is unknown.
     std::uint64_t seq = 0;
     bool has_head = false;
+    /// As far as the last scan has seen, the storage's row needs no addition.
+    bool has_stored_row = false;
     /// A scan is reading its head or its room, and posts `waiting` afterwards.
     bool is_busy = false;
     std::vector<std::function<void()>> waiting;
@@ -83,12 +86,16 @@ class RowCache {
   std::shared_ptr<Row> row(std::string_view url);
   /// `stored` is the object's encoded head.
   void set_rights(Row& row, ByteView stored);
+  /// The same from a stored row. Returns false if its rights cannot be decoded.
+  bool set_rights(Row& row, const room::StoredRow& stored);
   /// Does nothing if the row is dropped, or the cell is there or does not fit.
   void put(Row& row, ColumnId column, const SightKey& sight, Value value);
 
   void drop(const std::string& url);
   /// Examines the rows whose URLs begin with `prefix`.
   void drop_if(std::string_view prefix, FunctionRef<bool(const Row&)> is_dropped);
+  /// Grows with each call of those two, whether or not it has found a row.
+  std::uint64_t drops() const { return drops_; }
   void erase_column(ColumnId column);
   /// Forgets the rights that no row has any more.
   void sweep();
@@ -100,6 +107,8 @@ class RowCache {
     std::shared_ptr<ListSpace::Account> account;
   };
 
+  bool use_known_rights(Row& row, const std::string& encoded) const;
+  void add_rights(Row& row, std::string encoded, stored::Head rights);
   void release(Row& row);
 
   ListSpace& space_;
@@ -109,6 +118,7 @@ class RowCache {
   decltype(rows_)::iterator next_ = rows_.end();
   /// By their encoding.
   std::unordered_map<std::string, Rights> rights_;
+  std::uint64_t drops_ = 0;
   const Handle topic_;
 };
 

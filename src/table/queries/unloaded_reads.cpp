@@ -1,6 +1,5 @@
 #include "table/queries/unloaded_reads.hpp"
 
-#include <numeric>
 #include <utility>
 
 #include "bus/address.hpp"
@@ -8,8 +7,6 @@
 #include "table/internal.hpp"
 
 namespace syncline::table {
-
-std::size_t hash_of_head(ByteView head) { return std::hash<std::string_view>()(text_of(head)); }
 
 bool UnloadedReads::is_possible() const {
   return ports_.storage.row_store() != nullptr && ports_.replicator == nullptr &&
@@ -28,51 +25,32 @@ void UnloadedReads::receive(const std::shared_ptr<UnloadedBatch>& batch) {
 }
 
 void UnloadedReader::read(const std::shared_ptr<UnloadedBatch>& batch) {
-  std::vector<std::size_t> all(batch->objects.size());
-  std::iota(all.begin(), all.end(), std::size_t{0});
-  read(batch, std::move(all), true);
-}
-
-void UnloadedReader::read(const std::shared_ptr<UnloadedBatch>& batch,
-                          std::vector<std::size_t> wanted, bool takes_rows) {
-  std::erase_if(wanted, [&](std::size_t at) { return is_open_(batch->objects[at].url); });
-  if (wanted.empty())
-    return send_internal(ports_.bus, bus::Address(bus::kLists), ReadUnloaded{batch});
   std::vector<std::string> urls;
-  urls.reserve(wanted.size());
-  for (const std::size_t at : wanted) urls.push_back(batch->objects[at].url);
-  ports_.storage.row_store()->read_small(
-      std::move(urls), takes_rows,
-      scope_.bind([this, batch, wanted = std::move(wanted)](Result<storage::SmallPage> page) {
-        // After an error, the rooms report it.
-        read(batch, page.ok() ? take(*batch, wanted, *std::move(page)) : std::vector<std::size_t>(),
-             false);
-      }));
+  for (const UnloadedBatch::Object& object : batch->objects)
+    if (may_read_(object.url, object.takes_loaded)) urls.push_back(object.url);
+  const auto answer = [this, batch](Result<storage::SmallPage> page) {
+    // After an error, the rooms report it.
+    if (page.ok()) take(*batch, *std::move(page));
+    send_internal(ports_.bus, bus::Address(bus::kLists), ReadUnloaded{batch});
+  };
+  if (urls.empty()) return answer(storage::SmallPage());
+  ports_.storage.row_store()->read_small(std::move(urls), scope_.bind(answer));
 }
 
-std::vector<std::size_t> UnloadedReader::take(UnloadedBatch& batch,
-                                              const std::vector<std::size_t>& wanted,
-                                              storage::SmallPage page) const {
-  std::vector<std::size_t> left;
+void UnloadedReader::take(UnloadedBatch& batch, storage::SmallPage page) const {
   storage::SmallPage rows{.objects = {}, .as_of = page.as_of};
-  auto at = wanted.begin();
+  auto next = batch.objects.begin();
   for (storage::SmallObject& found : page.objects) {
-    while (batch.objects[*at].url != found.url) ++at;
-    const std::size_t index = *at++;
-    UnloadedBatch::Object& object = batch.objects[index];
-    if (hash_of_head(found.stored.head) != object.head_hash) continue;
-    if (!found.row.empty()) {
-      object.row = room::read_stored_row(found.row, *batch.query);
-      object.is_from_stored_row = object.row.has_value();
-      if (!object.row) left.push_back(index);
-    } else if (auto read =
-                   room::read_unloaded(found.stored, *batch.query, ports_.random, ports_.memory)) {
-      object.row = std::move(read->row);
-      rows.objects.push_back({std::move(found.url), std::move(read->stored_row), {}, found.id});
-    }
+    while (next->url != found.url) ++next;
+    UnloadedBatch::Object& object = *next++;
+    if (room::hash_of_head(found.stored.head) != object.head_hash) continue;
+    auto read = room::read_unloaded(found.stored, *batch.query, ports_.random, ports_.memory);
+    if (!read) continue;
+    object.row = std::move(read->row);
+    if (object.needs_row)
+      rows.objects.push_back({std::move(found.url), {}, std::move(read->stored_row), found.id});
   }
   if (!rows.objects.empty()) ports_.storage.row_store()->store_rows(std::move(rows));
-  return left;
 }
 
 }  // namespace syncline::table

@@ -1,8 +1,8 @@
 // Reads of many unloaded objects for one query. A scan hands a batch to the table that owns them,
-// which reads their stored rows or their content, and hands it back.
+// which reads their content, stores their rows, and hands it back.
 //
-// The table leaves out each object that has a room. A room that is loaded later announces its first
-// change, so no cell goes stale.
+// The table leaves out each object whose room is ahead of the storage. Any other room announces its
+// next change, and so does one that is loaded later, so no cell goes stale.
 #pragma once
 
 #include <cstdint>
@@ -25,18 +25,19 @@ struct UnloadedBatch {
   struct Object {
     std::string url;
     /// Of the head by which the caller sees all of it. With another head, it is not read.
-    std::size_t head_hash = 0;
+    std::uint64_t head_hash = 0;
+    /// False after a change, when a room answers sooner and the row would not last.
+    bool takes_loaded = true;
+    /// False if the storage has its row already.
+    bool needs_row = true;
     /// The result, if there is one.
     std::optional<room::QueryRow> row = {};
-    bool is_from_stored_row = false;
   };
 
   std::uint64_t number = 0;
   std::shared_ptr<const query::Query> query;
   std::vector<Object> objects = {};
 };
-
-std::size_t hash_of_head(ByteView head);
 
 /// The side of the scans; one per hub. Identity. Thread: the executor of its ports.
 class UnloadedReads {
@@ -60,22 +61,19 @@ class UnloadedReads {
 /// The side of one table. Identity. Thread: the executor of its ports.
 class UnloadedReader {
  public:
+  using MayRead = std::function<bool(const std::string& url, bool takes_loaded)>;
+
   /// `ports` must outlive it.
-  UnloadedReader(const room::Ports& ports, std::function<bool(const std::string& url)> is_open)
-      : ports_(ports), is_open_(std::move(is_open)) {}
+  UnloadedReader(const room::Ports& ports, MayRead may_read)
+      : ports_(ports), may_read_(std::move(may_read)) {}
 
   void read(const std::shared_ptr<UnloadedBatch>& batch);
 
  private:
-  /// `wanted` are indexes of the batch's objects, in ascending order.
-  void read(const std::shared_ptr<UnloadedBatch>& batch, std::vector<std::size_t> wanted,
-            bool takes_rows);
-  /// Returns the objects whose stored rows lack a cell.
-  std::vector<std::size_t> take(UnloadedBatch& batch, const std::vector<std::size_t>& wanted,
-                                storage::SmallPage page) const;
+  void take(UnloadedBatch& batch, storage::SmallPage page) const;
 
   const room::Ports& ports_;
-  const std::function<bool(const std::string&)> is_open_;
+  const MayRead may_read_;
   CallbackScope scope_;
 };
 

@@ -37,10 +37,13 @@ bool is_listed(const std::string& name, const TenantUsage& usage) {
 // ---- counting ----
 
 void TenantCensus::restart() {
-  settings_ = ports_.tenants != nullptr ? ports_.tenants->settings() : nullptr;
+  const auto before =
+      std::exchange(settings_, ports_.tenants != nullptr ? ports_.tenants->settings() : nullptr);
+  took_ = {};
+  // The estimates hold under new limits, and the next count is now due soon.
+  if (before && has_tenants() && before->prefix == settings_->prefix) return;
   count_.reset();
   next_count_.reset();
-  took_ = {};
   std::ranges::move(std::exchange(answering_, {}), std::back_inserter(waiting_));
   if (has_tenants()) return start_count();
   for (const bus::Message& message : std::exchange(waiting_, {})) receive(message);

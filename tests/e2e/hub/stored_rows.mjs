@@ -19,9 +19,8 @@ const filesHave = (site, text) => readdirSync(site.data).some((name) => readFile
 
 /** Each has a row afterwards, and none is loaded. */
 async function storeRows(site) {
-  await site.restart();
   const bob = site.connect("bob");
-  await totalOf(bob, { where: { "/done": true } });
+  for (const options of [{ where: { "/done": true } }, { search: "any" }]) await totalOf(bob, options);
   await bob.close();
   await site.restart();
 }
@@ -70,7 +69,7 @@ test(`no row is stale after a kill (seed ${SEED})`, async (t) => {
     await site.restart("SIGKILL");
     const [bob, ends] = [site.connect("bob", { timeout: 1000 }), chance.from(0, 39)];
     const work = Array.from({ length: 40 }, (_, step) =>
-      step % 10 ? site.ann("PUT", at(`acme/${chance.from(0, 59)}`, "data/round"), round) : totalOf(bob, { where: { "/round": step } }));
+      step % 10 ? site.ann("PUT", at(`acme/${chance.from(0, 59)}`, "data/round"), round) : totalOf(bob, step % 20 ? { search: "a" } : { where: { "/round": step } }));
     const settled = Promise.allSettled(work);
     await work[ends];
     await site.stop("SIGKILL");

@@ -16,7 +16,7 @@ class SqliteRows : public SqliteStorageTest {
   }
   storage::SmallPage read() {
     std::optional<storage::SmallPage> page;
-    store_->row_store()->read_small({kUrl}, true, [&page](Result<storage::SmallPage> result) {
+    store_->row_store()->read_small({kUrl}, [&page](Result<storage::SmallPage> result) {
       page = std::move(result).take_or_throw();
     });
     EXPECT_TRUE(executor_.run_until([&page] { return page.has_value(); }));
@@ -32,7 +32,13 @@ class SqliteRows : public SqliteStorageTest {
   bool has_row() {
     store_.reset();
     store_ = must_open();
-    return !read().objects.at(0).row.empty();
+    std::vector<Bytes> rows;
+    store_->row_store()->read_rows(
+        {"comm://a", kUrl, "comm://z"},
+        [&rows](Result<std::vector<Bytes>> result) { rows = std::move(result).take_or_throw(); });
+    EXPECT_TRUE(executor_.run_until([&rows] { return !rows.empty(); }));
+    EXPECT_TRUE(rows.at(0).empty() && rows.at(2).empty());
+    return !rows.at(1).empty();
   }
 
   std::unique_ptr<SqliteStorage> store_ = must_open();
