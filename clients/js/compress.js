@@ -42,7 +42,7 @@ export async function compress(path) {
     mangle: false,
     keep_classnames: true,
     // Inlined functions compress badly, and are made again at each call.
-    compress: { passes: 2, inline: 1, reduce_funcs: false, keep_fargs: false },
+    compress: { passes: 3, inline: 1, reduce_funcs: false, keep_fargs: false },
     format: { beautify: true, preserve_annotations: true },
     sourceMap: { content: readFileSync(`${path}.map`, "utf8"), url: `${basename(path)}.map` },
   });

@@ -1,5 +1,6 @@
 // Typed events. A listener that throws is reported as uncaught and disturbs nobody else.
 import { malformed, undisturbed } from "./error.js";
+import { valueIn } from "./maps.js";
 
 export class Emitter<Events extends { [name: string]: unknown }> {
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
@@ -12,8 +13,7 @@ export class Emitter<Events extends { [name: string]: unknown }> {
     const known = this.names && Object.keys(this.names);
     if (known && !known.includes(name as string))
       throw malformed(`unknown event "${String(name)}": expected one of ${known.join(", ")}`);
-    let set = this.listeners.get(name);
-    if (!set) this.listeners.set(name, (set = new Set()));
+    const set = valueIn(this.listeners, name, () => new Set());
     set.add(listener as (event: never) => void);
     return () => void set.delete(listener as (event: never) => void);
   }

@@ -30,7 +30,10 @@ interface CachedText {
 const SPACING = 48;
 
 const followed = new WeakSet<Y.Doc>();
-/** What is known about a sequence after its last finished transaction. */
+/**
+ * What is known about a sequence after its last finished transaction.
+ * @shortKeys
+ */
 const caches = new WeakMap<Sequence, { landmarks: Landmarks; text?: CachedText | undefined }>();
 /** The key of `transaction.meta` for its steps, by sequence. */
 const STEPS = Symbol("steps");

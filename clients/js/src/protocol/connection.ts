@@ -93,7 +93,10 @@ function withSlash(url: string): string | null {
   return base && !base.endsWith("/sync") ? `${base}/${rest ?? ""}` : null;
 }
 
-/** Who hears what happens on a connection. */
+/**
+ * Who hears what happens on a connection.
+ * @shortKeys
+ */
 export interface ConnectionHandlers {
   /** The state changed; `error` says why, where something went wrong. */
   state(state: ConnectionState, error: SynclineError | null): void;

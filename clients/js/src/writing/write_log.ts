@@ -1,5 +1,6 @@
 // What the local writes of one document have recorded about their intent, which a Yjs update omits.
 import * as Y from "yjs";
+import { valueIn } from "../base/maps.js";
 import type { Units } from "../document/updates.js";
 import { HotKeys } from "./hot_keys.js";
 import { MoveLog } from "./move_log.js";
@@ -25,9 +26,7 @@ export class WriteLog {
 
   /** Yjs passes only its own objects to listeners, so the log is found by its document. */
   static of(doc: Y.Doc): WriteLog {
-    let log = logs.get(doc);
-    if (!log) logs.set(doc, (log = new WriteLog(doc)));
-    return log;
+    return valueIn(logs, doc, () => new WriteLog(doc));
   }
 
   /** Created at first use: it takes over the existing maps, which a rebase may still be adding. */

@@ -1,6 +1,7 @@
 // The device's table: one row for each object that a list or a copy needs. All lists show an object from its row
 // (docs/internals/decisions/0171-device-rows.md).
 import { equalityDeep } from "lib0/function";
+import { valueIn } from "../../base/maps.js";
 import { encodeRecord } from "../../base/records.js";
 import type { Entry, Json } from "../../protocol/codec.js";
 import { reaches, UNKNOWN_STAMP } from "../../protocol/stamp.js";
@@ -76,9 +77,7 @@ export class Rows {
 
   /** Adds a blank row if there is none. */
   rowOf(url: string): Row {
-    let row = this.all.get(url);
-    if (!row) this.all.set(url, (row = { url, about: {}, value: {}, paths: [], lists: {} }));
-    return row;
+    return valueIn(this.all, url, () => ({ url, about: {}, value: {}, paths: [], lists: {} }));
   }
 
   /** The paths that open lists, and the stored lists that have the row, show or read. */
