@@ -112,6 +112,30 @@ class ListPrinter {
   std::optional<std::uint64_t> total_;
 };
 
+bool is_untested(const ListEntry& entry) { return entry.error && bus::is_untested(*entry.error); }
+
+ListResult read_page(Client& hub, const std::string& glob, const WatchListOptions& options) {
+  ListResult list;
+  hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
+    syncer.lists().read(glob, options, [&list, done](Result<ListResult> read) {
+      if (!read.ok()) return done(read.error());
+      list = *std::move(read);
+      done({});
+    });
+  });
+  return list;
+}
+
+/// They come last, so only a query that nothing matches is sure to show them.
+std::vector<ListEntry> all_untested(Client& hub, const std::string& glob,
+                                    WatchListOptions options) {
+  Value::Array all{Value::object({{"not", Value::object()}})};
+  if (!options.where.is_null()) all.push_back(options.where);
+  options.where = Value::object({{"all", std::move(all)}});
+  options.limit = WatchListOptions().limit;
+  return read_page(hub, glob, options).entries;
+}
+
 }  // namespace
 
 int read_list(const List& arguments) {
@@ -119,21 +143,14 @@ int read_list(const List& arguments) {
   const WatchListOptions options = options_of(arguments);
   int status = kDone;
   ask_hub(arguments.caller, [&](Client& hub) {
-    ListResult list;
-    hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
-      syncer.lists().read(glob, options, [&list, done](Result<ListResult> read) {
-        if (!read.ok()) return done(read.error());
-        list = *std::move(read);
-        done({});
-      });
-    });
-    // A script takes each line of the output for a match.
-    std::erase_if(list.entries, [&status](const ListEntry& entry) {
-      if (!entry.error || !bus::is_untested(*entry.error)) return false;
+    ListResult list = read_page(hub, glob, options);
+    for (const ListEntry& entry : list.more ? all_untested(hub, glob, options) : list.entries) {
+      if (!is_untested(entry)) continue;
       complain("cannot test " + entry.url + ": " + entry.error->message());
       status = kFailed;
-      return true;
-    });
+    }
+    // A script takes each line of the output for a match.
+    std::erase_if(list.entries, is_untested);
     std::string out;
     if (arguments.json)
       for (const ListEntry& entry : list.entries) out += entry_line(entry);

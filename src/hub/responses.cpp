@@ -5,6 +5,7 @@
 #include "base/iso_time.hpp"
 #include "base/url_text.hpp"
 #include "bus/precondition.hpp"
+#include "bus/tenants.hpp"
 #include "encoding/json.hpp"
 #include "hub/rest_media.hpp"
 
@@ -19,7 +20,8 @@ Response error_response(int status, const Error& error) {
                                                           {"reason", error.reason()},
                                                           {"message", error.message()}})}})));
   if (status == 401) response.headers.add("WWW-Authenticate", "Bearer");
-  if (status == 503) response.headers.add("Retry-After", "1");
+  if (status == 503 || error.reason() == bus::kTenantScanTime)
+    response.headers.add("Retry-After", "1");
   return response;
 }
 

@@ -217,6 +217,7 @@ void RoomLog::count_for_tenant(const std::vector<storage::Record>& records,
       tenant.add(stored::Tenant::kTotalBytes, state_.weigh_head(record.bytes.size()));
   if (state_.head.deleted_ms) {
     tenant.add(stored::Tenant::kObjects, -1);
+    tenant.add(stored::Tenant::kTotalBytes, stored::Tenant::kKeyBytes);
     tenant.note_freed();
   }
   tenant.add(stored::Tenant::kTotalBytes,

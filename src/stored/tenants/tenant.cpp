@@ -55,7 +55,10 @@ Error Tenant::refuse(Limit which) {
             start + " bytes of memory: close other objects or lists" + end};
   has_lacked_space_ = true;
   return {Code::kTooLarge, bus::kTenantFull,
-          start + (which == kObjects ? " objects: delete some" : " bytes: delete content") + end};
+          start +
+              (which == kObjects ? " objects: delete some"
+                                 : " bytes: delete content, have deleted objects purged") +
+              end};
 }
 
 Tenant::Amounts Tenant::take_refusals() {

@@ -39,16 +39,20 @@ Result<void> ListSpace::take(Account& account, std::uint64_t bytes) {
   if (memory != nullptr && tenant != nullptr && tenant->lacks_memory(bytes) &&
       !memory->is_evicting())
     memory->evict_for(bytes, tenant);
-  if (tenant != nullptr &&
-      tenant->used(Tenant::kMemoryBytes) + bytes > tenant->limit(Tenant::kMemoryBytes))
-    return tenant->refuse(Tenant::kMemoryBytes);
+  const bool fits_tenant = tenant == nullptr || tenant->used(Tenant::kMemoryBytes) + bytes <=
+                                                    tenant->limit(Tenant::kMemoryBytes);
   // A tenant leaves as much for the others as it has itself.
-  if (!claim(tenant != nullptr ? account.bytes + 2 * bytes : 0, bytes, most))
-    return Error(Code::kUnavailable, "memory",
-                 "the hub has too little memory for this list: close other lists, select less, or "
-                 "give the hub more (limits.memory_bytes)");
-  add(account, bytes);
-  return {};
+  if (fits_tenant && claim(tenant != nullptr ? account.bytes + 2 * bytes : 0, bytes, most)) {
+    add(account, bytes);
+    return {};
+  }
+  ++ports_.counters.memory_refusals;
+  // The log then names the tenant, also if only its share was in the way.
+  if (tenant != nullptr)
+    if (Error error = tenant->refuse(Tenant::kMemoryBytes); !fits_tenant) return error;
+  return Error(Code::kUnavailable, "memory",
+               "this list does not fit into its share of the hub's memory: close other lists, "
+               "select less, or give the hub more (limits.memory_bytes)");
 }
 
 bool ListSpace::try_take(Account& account, std::uint64_t bytes) {

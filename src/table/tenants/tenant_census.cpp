@@ -142,11 +142,9 @@ std::optional<TenantTotals> TenantCensus::totals() {
   if (!has_tenants()) return std::nullopt;
   collect_refusals();
   TenantTotals totals{.refusals = refusals_};
-  for (const auto& [name, usage] : usages_) {
-    if (!is_listed(name, usage)) continue;
-    ++totals.tenants;
-    if (full_.contains(name)) ++totals.full;
-  }
+  for (const auto& [name, usage] : usages_)
+    if (is_listed(name, usage)) ++totals.tenants;
+  totals.full = full_.size();
   return totals;
 }
 

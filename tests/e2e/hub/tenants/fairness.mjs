@@ -55,6 +55,7 @@ const TESTS = {
     assert.ok(lists.length >= 3 && lists.length <= 8, `${lists.length} lists`);
     assert.equal((await bob.readList("globex/*", page)).entries[0].value.text, "Plan");
     assert.ok((await metric(site.hub, "list_bytes")) > lists.length * 240_000);
+    assert.ok((await metric(site.hub, "memory_refusals_total")) >= 2);
     assert.ok((await usageOf(site))[0].list_bytes > lists.length * 240_000);
 
     for (const list of lists) list.close();
@@ -74,6 +75,7 @@ const TESTS = {
     const { status, stdout, stderr } = await site.run(["ls", "acme/*", "--where", '{"/done":true}', "--json"]);
     assert.deepEqual([status, jsonLines(stdout).map(({ url }) => url)], [1, ["acme/0", "acme/4"].map(urlOf)]);
     assert.match(stderr, /cannot test \S+acme\/broken/);
+    await site.fails(["ls", "acme/*", "--where", '{"/done":true}', "--count", "--limit", "1"], 1, /cannot test \S+acme\/broken/);
   },
 
   async "a change of plan leaves the caches warm"(site) {
@@ -97,16 +99,17 @@ const TESTS = {
     const deleted = await stepsUntilFull(async (n) => {
       await site.create(`acme/${n}`);
       await site.ann("DELETE", at(`acme/${n}`));
-      // This makes the hub count.
-      await rest(site.hubs[0], "operator", "tenants");
+      // A hub learns what another has stored only when it counts.
+      if (site.hubs.length > 1) await rest(site.hubs[0], "operator", "tenants");
     });
-    assert.ok(deleted < 30, `${deleted} objects`);
+    assert.ok(deleted < 25, `${deleted} objects`);
     await site.create("archive/log", { text: "first" });
     await site.ann("POST", at("archive/log", "files"), Buffer.from("photo"));
     await site.ann("DELETE", at("archive/log"));
     await site.create("globex/plan");
     assert.deepEqual((await usageOf(site)).map(({ name }) => name), ["globex"]);
     await until(() => /acme is full.*syncline purge/.test(site.hub.stderr), "the hint");
+    assert.equal(await metric(site.hub, "tenants_full"), 1);
 
     await site.fails(["purge", "**"], 1, /\*\*=admin/, "ann");
     assert.match(await site.ok("purge", "acme/**", "--dry-run"), new RegExp(`\n${deleted} objects would be purged$`));
