@@ -5,6 +5,7 @@
 #include "bulk_maintenance.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
+#include "forms.hpp"
 #include "table.hpp"
 #include "terminal.hpp"
 
