@@ -14,9 +14,13 @@ inline constexpr std::uint64_t kNoMemoryLimit = std::numeric_limits<std::uint64_
 std::uint64_t memory_limit();
 
 /// The bytes of this process that count towards `limit`. If that is one of its rlimits, they are
-/// what it has mapped. Otherwise they are its anonymous resident memory. 0 on systems other than
-/// Linux.
+/// what it has mapped, less large_hole_bytes(). Otherwise they are its anonymous resident memory.
+/// 0 on systems other than Linux.
 std::uint64_t memory_used(std::uint64_t limit);
+
+/// A lower bound of the heap's free memory in blocks of 4 MiB or more. `report` is what
+/// malloc_info(3) prints. Not on Windows.
+std::uint64_t large_hole_bytes(const std::string& report);
 
 /// The least limit of the process's cgroups, of version 1 or 2, and of their ancestors. `root` is
 /// put before /proc and /sys. Not on Windows.

@@ -3,9 +3,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <vector>
 
 #include "adapters/os/memory_limit.hpp"
@@ -16,6 +18,9 @@
 
 namespace syncline::adapters::os {
 namespace {
+
+/// A smaller hole in the heap cannot hold the buffers of a large request.
+constexpr std::uint64_t kLargeHoleBytes = std::uint64_t{4} << 20;
 
 template <typename Resource>
 std::uint64_t soft_limit(Resource resource) {
@@ -31,6 +36,20 @@ bool has_rlimit() {
   return std::min(soft_limit(RLIMIT_AS), soft_limit(RLIMIT_DATA)) != kNoMemoryLimit;
 }
 #endif
+
+/// What malloc_info(3) prints, or nothing.
+std::string heap_report() {
+  std::string report;
+#ifdef __GLIBC__
+  // One heap has at most 140 lines.
+  report.resize(std::size_t{16} << 10);
+  if (std::FILE* const stream = ::fmemopen(report.data(), report.size(), "w")) {
+    ::malloc_info(0, stream);
+    std::fclose(stream);
+  }
+#endif
+  return report;
+}
 
 }  // namespace
 
@@ -66,8 +85,31 @@ std::uint64_t memory_used(std::uint64_t limit) {
   if (!(std::ifstream("/proc/self/statm") >> size >> resident >> shared >> unused >> unused >>
         data))
     return 0;
-  if (limit == soft_limit(RLIMIT_AS)) return size * page_bytes();
-  return (limit == soft_limit(RLIMIT_DATA) ? data : resident - shared) * page_bytes();
+  const bool counts_all = limit == soft_limit(RLIMIT_AS);
+  if (!counts_all && limit != soft_limit(RLIMIT_DATA)) return (resident - shared) * page_bytes();
+  const std::uint64_t mapped = (counts_all ? size : data) * page_bytes();
+  return mapped - std::min(mapped, large_hole_bytes(heap_report()));
+}
+
+std::uint64_t large_hole_bytes(const std::string& report) {
+  std::uint64_t bytes = 0;
+  std::istringstream lines(report);
+  for (std::string line; std::getline(lines, line);) {
+    // Each line describes a bin of free blocks: the sizes of its extremes, their sum and number.
+    const auto number = [&line](const std::string& name) -> std::uint64_t {
+      const std::size_t at = line.find(' ' + name + "=\"");
+      return at == std::string::npos ? 0 : std::strtoull(&line[at + name.size() + 3], nullptr, 10);
+    };
+    const std::uint64_t largest = number("to");
+    if (largest < kLargeHoleBytes) continue;
+    // All blocks but the largest and the smallest may be just too small.
+    const std::uint64_t total = number("total");
+    const std::uint64_t smallest = number("from");
+    const std::uint64_t small_max =
+        smallest >= kLargeHoleBytes ? 0 : smallest + (number("count") - 2) * kLargeHoleBytes;
+    bytes += std::max(largest, total - std::min(total, small_max));
+  }
+  return bytes;
 }
 
 void use_jemalloc_under_rlimit([[maybe_unused]] char** arguments) {

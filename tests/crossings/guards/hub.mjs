@@ -30,7 +30,7 @@ export async function startGuardedHub(options = {}, limits = {}) {
     history: ["**"],
     webhooks: [{ ...receiver.config, events: ["object.changed", "object.deleted"], debounce_ms: 0 }],
     quotas: { connections: LIMITS.connections, creates: rate("creates"), updates: rate("updates"), bytes: rate("bytes"), exempt: ["ann", "carl"].map(identity) },
-    tenants: { pattern: "*/**", limits: { total_bytes: TENANT_BYTES, ...limits } },
+    tenants: { pattern: "*/**", limits: { total_bytes: TENANT_BYTES, ...limits }, overrides: { "(outside)": { total_bytes: null } } },
     access: { version: 2, rules: [{ effect: "deny", actions: "write", who: identity("intern-*"), path: "/items/*" }] },
   });
   const hub = await startHub({ ...options, more: ["--threads", "1", "--auth", writeKey(), "--config", config, ...(options.more ?? [])] });

@@ -53,6 +53,20 @@ TEST_F(OsFile, TheCgroupLimitIsTheLeastAmongTheAncestors) {
   write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1000\n");
   EXPECT_EQ(cgroup_memory_limit(directory_.path()), 1000U);
 }
+
+TEST(Heap, OnlyHolesThatAreSurelyLargeCountAsFree) {
+  constexpr std::uint64_t kMib = 1 << 20;
+  const auto bin = [](std::uint64_t from, std::uint64_t to, std::uint64_t total, int count) {
+    return "  <size from=\"" + std::to_string(from * kMib) + "\" to=\"" +
+           std::to_string(to * kMib) + "\" total=\"" + std::to_string(total * kMib) +
+           "\" count=\"" + std::to_string(count) + "\"/>\n";
+  };
+  EXPECT_EQ(large_hole_bytes(""), 0U);
+  EXPECT_EQ(large_hole_bytes(bin(1, 3, 200, 100) + R"(<total type="rest" size="99000000"/>)"), 0U);
+  EXPECT_EQ(large_hole_bytes(bin(1, 9, 200, 100)), 9 * kMib);
+  EXPECT_EQ(large_hole_bytes(bin(1, 30, 61, 3)), 56 * kMib);
+  EXPECT_EQ(large_hole_bytes(bin(5, 5, 5, 1) + bin(6, 8, 21, 3)), 26 * kMib);
+}
 #endif
 
 TEST_F(OsFile, PathsAreUtf8AndBytesStayAsTheyAre) {
