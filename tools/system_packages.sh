@@ -30,7 +30,7 @@ product() {
   need libcurl libcurl4-openssl-dev header curl/curl.h
   need cmark-gfm libcmark-gfm-dev header cmark-gfm.h
   need "cmark-gfm's extensions" libcmark-gfm-extensions-dev header cmark-gfm-core-extensions.h
-  want 'jemalloc, for a hub under ulimit' libjemalloc2 sh -c 'ldconfig -p | grep libjemalloc.so.2'
+  want 'jemalloc, for a hub under ulimit' libjemalloc-dev header jemalloc/jemalloc.h
 }
 
 python_development() {

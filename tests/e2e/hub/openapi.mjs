@@ -45,7 +45,7 @@ function validate(schema, value) {
 const receiver = createServer().listen(0, "127.0.0.1").unref();
 await once(receiver, "listening");
 const webhook = { url: `http://127.0.0.1:${receiver.address().port}/`, secret: `whsec_${"A".repeat(32)}`, objects: "hooked" };
-const tenants = { pattern: "*/**", limits: { objects: 10, written_bytes: { limit: 10_000, seconds: 1 } } };
+const tenants = { pattern: "*/**", limits: { objects: 10, written_bytes: { limit: 10_000, seconds: 1 } }, overrides: { "(outside)": { objects: null, written_bytes: null } } };
 const hub = await startHub({ more: ["--config", writeTemporary({ history: ["**"], webhooks: [webhook], tenants })] });
 const alice = syncer(hub, "alice");
 await alice.create("acme/plan", {});

@@ -19,7 +19,10 @@ const filesHave = (site, text) => readdirSync(site.data).some((name) => readFile
 
 /** Each has a row afterwards, and none is loaded. */
 async function storeRows(site) {
+  // A stop stores a snapshot of each edited object, which deletes its row.
+  await site.restart();
   const bob = site.connect("bob");
+  await bob.subscribe((await bob.list("acme/*"))[0].url);
   for (const options of [{ where: { "/done": true } }, { search: "any" }]) await totalOf(bob, options);
   await bob.close();
   await site.restart();
