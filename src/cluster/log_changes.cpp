@@ -19,7 +19,7 @@ struct LogChanges::Search {
   bool add(const StreamEntry& entry) {
     bytes += entry.bytes.size() + kChangeEntryBytes;
     const Result<Chunk> chunk = decode_chunk(entry.bytes);
-    // The keys of snapshots and markers are not those of objects, so nobody asks for them.
+    // The keys of snapshots and markers are not those of objects, so no query asks for them.
     Change& change = by_digest[entry.key];
     const bool is_whole = chunk.ok() && chunk->header.first && chunk->header.last;
     const auto items = is_whole ? decode_commit(chunk->content) : std::vector<CommitItem>();

@@ -46,7 +46,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   room::ListTopics& list_topics() override { return lists_.topics(); }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
-  /// The hub's configuration has changed: everybody has the rights that they have now. Lists are
+  /// The hub's configuration has changed: each room applies the new rights. Lists are
   /// read again only if `has_new_policy`.
   void renew_rights(bool has_new_policy = true);
 

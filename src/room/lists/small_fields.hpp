@@ -1,5 +1,5 @@
-// The small fields of an object, as bytes from which a query can take attributes that nobody had
-// named when the object was read.
+// The small fields of an object, as bytes from which a query can take attributes that no query
+// had named when the object was read.
 #pragma once
 
 #include <optional>
